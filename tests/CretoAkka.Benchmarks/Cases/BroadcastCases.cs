@@ -4,25 +4,27 @@ using CretoAkka.Benchmarks.Ratios;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>How late a broadcast reaches the healthy where a third is cut off and has a full queue.</summary>
+/// <summary>
+/// Measures the latency of a broadcast to healthy peers while a third of the circuits are open and have full queues.
+/// </summary>
 internal sealed class BroadcastCases : IAsyncDisposable
 {
     private const int Peers = 100;
     private const int Open = 33;
     private const double Percentile = 0.99;
 
-    private readonly Audience _healthy = new();
-    private readonly Audience _third = new();
+    private readonly BroadcastGroup _healthy = new();
+    private readonly BroadcastGroup _thirdOpen = new();
 
     public IEnumerable<Comparison> All()
     {
-        _third.CutOff(Open);
+        _thirdOpen.OpenCircuits(Open);
         yield return new Comparison(
-            "broadcast/third-open", "p99 of the healthy in a broadcast to 100",
-            Work.Figure("33 of them are open", _third.Broadcast),
-            Work.Figure("none is open", _healthy.Broadcast), 1.06)
+            "broadcast/third-open", "p99 latency to the healthy peers in a broadcast to 100",
+            Workload.Custom("33 of them are open", _thirdOpen.Broadcast),
+            Workload.Custom("none is open", _healthy.Broadcast), 1.06)
         {
-            // Of a hundred, the slowest one alone would be the p99.
+            // With only 100 broadcasts, the slowest one would decide the p99.
             Times = 1_000,
             IsWarmedUp = true,
         };
@@ -31,29 +33,29 @@ internal sealed class BroadcastCases : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _healthy.DisposeAsync();
-        await _third.DisposeAsync();
+        await _thirdOpen.DisposeAsync();
     }
 
-    /// <summary>A node, and a hundred actors that note when a broadcast reaches them.</summary>
-    private sealed class Audience : IAsyncDisposable
+    /// <summary>A node with 100 local peers, which record when a broadcast reaches them.</summary>
+    private sealed class BroadcastGroup : IAsyncDisposable
     {
         private readonly MeasuredNode _node = new(peers: 0);
-        private readonly List<double> _late = [];
+        private readonly List<double> _latencies = [];
         private int _missing;
-        private TaskCompletionSource _all = new();
+        private TaskCompletionSource _allReceived = new();
 
-        // The same ones are looked at in both: those that are never cut off.
-        public Audience()
+        // Both sides time the same peers: those whose circuits are never opened.
+        public BroadcastGroup()
         {
             for (var i = 0; i < Peers; i++)
             {
-                var isHeard = i >= Open;
+                var isTimed = i >= Open;
                 _node.Circuits.AddPeer(
-                    MeasuredNode.Peer(i), _node.System.ActorOf(Props.Create(() => new Listener(this, isHeard))));
+                    MeasuredNode.Peer(i), _node.System.ActorOf(Props.Create(() => new Listener(this, isTimed))));
             }
         }
 
-        public void CutOff(int peers)
+        public void OpenCircuits(int peers)
         {
             for (var i = 0; i < peers; i++)
             {
@@ -65,37 +67,37 @@ internal sealed class BroadcastCases : IAsyncDisposable
 
         public async Task<double> Broadcast(int times)
         {
-            _late.Clear();
+            _latencies.Clear();
             for (var i = 0; i < times; i++)
             {
-                (_missing, _all) = (Peers - Open, new(TaskCreationOptions.RunContinuationsAsynchronously));
-                _node.Circuits.Broadcast(new Shout(Stopwatch.GetTimestamp()));
-                await _all.Task;
+                (_missing, _allReceived) = (Peers - Open, new(TaskCreationOptions.RunContinuationsAsynchronously));
+                _node.Circuits.Broadcast(new Stamped(Stopwatch.GetTimestamp()));
+                await _allReceived.Task;
             }
-            _late.Sort();
-            return _late[(int)(_late.Count * Percentile)];
+            _latencies.Sort();
+            return _latencies[(int)(_latencies.Count * Percentile)];
         }
 
         public ValueTask DisposeAsync() => _node.DisposeAsync();
 
-        private void Hear(Shout shout)
+        private void Record(Stamped stamped)
         {
-            lock (_late)
+            lock (_latencies)
             {
-                _late.Add(Stopwatch.GetElapsedTime(shout.At).TotalNanoseconds);
+                _latencies.Add(Stopwatch.GetElapsedTime(stamped.At).TotalNanoseconds);
                 if (--_missing == 0)
-                    _all.SetResult();
+                    _allReceived.SetResult();
             }
         }
 
-        private sealed record Shout(long At);
+        private sealed record Stamped(long At);
 
-        private sealed class Listener(Audience audience, bool isHeard) : UntypedActor
+        private sealed class Listener(BroadcastGroup group, bool isTimed) : UntypedActor
         {
             protected override void OnReceive(object message)
             {
-                if (isHeard && message is Shout shout)
-                    audience.Hear(shout);
+                if (isTimed && message is Stamped stamped)
+                    group.Record(stamped);
             }
         }
     }

@@ -27,32 +27,32 @@ internal sealed class CallCases(MeasuredNode node)
     public IEnumerable<Comparison> All()
     {
         const string What = "call with a token, operation completes at once";
-        const string Timed = "the same, and somebody gets how long each call takes";
-        var ours = Work.Sync("PeerCircuits.ExecuteAsync", times => Ours(_peer, times));
-        var akka = Work.Sync("Akka.Pattern.CircuitBreaker", AkkaCalls);
-        var naive = Work.Sync("a lock and a count", Naive);
+        const string Timed = "the same, with each call timed";
+        var ours = Workload.Sync("PeerCircuits.ExecuteAsync", times => Ours(_peer, times));
+        var akka = Workload.Sync("Akka.Pattern.CircuitBreaker", AkkaCalls);
+        var naive = Workload.Sync("a lock and a count", Naive);
         yield return new Comparison("call/polly", What, ours, Polly, 0.21)
         {
             BytesBound = Operations.TokenBytes,
-            Check = Honest,
+            Check = CheckCountsAndTimeout,
         };
         yield return new Comparison("call/akka", What, ours, akka, 1.67) { BytesBound = Operations.TokenBytes };
         yield return new Comparison("call/lock", What, ours, naive, 3.56) { SharesRounds = true };
 
-        // A rule for slow calls needs the duration of each, as metrics do.
+        // A rule for slow calls makes the circuit time each call, as metrics do.
         var settings = _circuits.GetSettings(_timed);
         var rule = new SlowCallRule(TimeSpan.FromDays(1), new FailureRateRule(1, 100, 100, Span: null));
         _circuits.UpdateSettings(_timed, settings with { SlowCalls = rule });
-        var timed = Work.Sync("PeerCircuits.ExecuteAsync", times => Ours(_timed, times));
+        var timed = Workload.Sync("PeerCircuits.ExecuteAsync", times => Ours(_timed, times));
         yield return new Comparison(
             "call/timed-akka", Timed, timed,
-            Work.Sync("Akka.Pattern.CircuitBreaker and two readings of the clock", AkkaTimed), 1.31)
+            Workload.Sync("Akka.Pattern.CircuitBreaker and two readings of the clock", AkkaTimed), 1.31)
         {
             BytesBound = Operations.TokenBytes,
         };
         yield return new Comparison(
             "call/timed-lock", Timed, timed,
-            Work.Sync("a lock, a count and two readings of the clock", NaiveTimed), 1.86)
+            Workload.Sync("a lock, a count and two readings of the clock", NaiveTimed), 1.86)
         {
             SharesRounds = true,
         };
@@ -60,13 +60,13 @@ internal sealed class CallCases(MeasuredNode node)
         yield return new Comparison("call/timed-plain-lock", Timed, timed, naive, 6.2) { SharesRounds = true };
     }
 
-    public Work Polly => Work.Sync("Polly breaker + timeout", PollyCalls);
+    public Workload Polly => Workload.Sync("Polly breaker + timeout", PollyCalls);
 
     private void Ours(PeerId peer, int times)
     {
         var token = _caller.Token;
         for (var i = 0; i < times; i++)
-            Operations.Result(_circuits.ExecuteAsync(peer, static (s, ct) => Operations.AtOnce(s, ct), i, token));
+            Operations.Result(_circuits.ExecuteAsync(peer, static (s, ct) => Operations.Immediate(s, ct), i, token));
         _count.Add(peer, times);
     }
 
@@ -74,7 +74,7 @@ internal sealed class CallCases(MeasuredNode node)
     {
         var token = _caller.Token;
         for (var i = 0; i < times; i++)
-            Operations.Result(_polly.ExecuteAsync(static (s, ct) => Operations.AtOnce(s, ct), i, token));
+            Operations.Result(_polly.ExecuteAsync(static (s, ct) => Operations.Immediate(s, ct), i, token));
     }
 
     private void AkkaCalls(int times)
@@ -86,7 +86,7 @@ internal sealed class CallCases(MeasuredNode node)
     private void Naive(int times)
     {
         for (var i = 0; i < times; i++)
-            Operations.Result(_naive.ExecuteAsync(static (s, ct) => Operations.AtOnce(s, ct), i));
+            Operations.Result(_naive.ExecuteAsync(static (s, ct) => Operations.Immediate(s, ct), i));
     }
 
     private void AkkaTimed(int times)
@@ -95,7 +95,7 @@ internal sealed class CallCases(MeasuredNode node)
         {
             var started = Stopwatch.GetTimestamp();
             _akka.WithCircuitBreaker(i, static (s, _) => Task.FromResult(s)).GetAwaiter().GetResult();
-            Took(Stopwatch.GetElapsedTime(started));
+            RecordDuration(Stopwatch.GetElapsedTime(started));
         }
     }
 
@@ -104,15 +104,15 @@ internal sealed class CallCases(MeasuredNode node)
         for (var i = 0; i < times; i++)
         {
             var started = Stopwatch.GetTimestamp();
-            Operations.Result(_naive.ExecuteAsync(static (s, ct) => Operations.AtOnce(s, ct), i));
-            Took(Stopwatch.GetElapsedTime(started));
+            Operations.Result(_naive.ExecuteAsync(static (s, ct) => Operations.Immediate(s, ct), i));
+            RecordDuration(Stopwatch.GetElapsedTime(started));
         }
     }
 
-    private void Took(TimeSpan span) => _longest = span > _longest ? span : _longest;
+    private void RecordDuration(TimeSpan span) => _longest = span > _longest ? span : _longest;
 
-    // The same circuit must have counted every call, and must still cut off an operation that hangs.
-    private async Task<string?> Honest()
+    // The measured circuit must have counted every call, and must still time out an operation that hangs.
+    private async Task<string?> CheckCountsAndTimeout()
     {
         if (_count.Difference(mayPause: false) is { } difference)
             return difference;

@@ -2,12 +2,12 @@ using CretoAkka.Benchmarks.Ratios;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>Comparisons that share what they need, which is there only while they are measured.</summary>
-/// <param name="Names">The groups of its rows: the part of a row's name before the slash.</param>
-/// <param name="Start">Makes what they need.</param>
+/// <summary>Comparisons that share a fixture. The fixture exists only while they are measured.</summary>
+/// <param name="Names">The group names of the rows. A group name is the part of a row's name before the slash.</param>
+/// <param name="Start">Creates the fixture.</param>
 internal sealed record CaseGroup(string[] Names, Func<Task<StartedCases>> Start)
 {
-    /// <summary>Those that need a node of a thousand peers.</summary>
+    /// <summary>Creates a group whose fixture is a node with 1,000 peers.</summary>
     public static CaseGroup OfNode(string[] names, Func<MeasuredNode, IEnumerable<Comparison>> cases) =>
         new(names, () =>
         {
@@ -15,12 +15,12 @@ internal sealed record CaseGroup(string[] Names, Func<Task<StartedCases>> Start)
             return Task.FromResult(new StartedCases(cases(node), node));
         });
 
-    /// <summary>Those that need nothing.</summary>
+    /// <summary>Creates a group without a fixture.</summary>
     public static CaseGroup Of(string[] names, Func<IEnumerable<Comparison>> cases) =>
         new(names, () => Task.FromResult(new StartedCases(cases())));
 }
 
-/// <summary>Comparisons that can be measured now.</summary>
+/// <summary>Comparisons whose fixture is running.</summary>
 internal sealed record StartedCases(IEnumerable<Comparison> All, IAsyncDisposable? Owner = null) : IAsyncDisposable
 {
     public async ValueTask DisposeAsync()

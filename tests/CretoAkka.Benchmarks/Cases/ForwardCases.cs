@@ -3,19 +3,19 @@ using CretoAkka.Benchmarks.Ratios;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>A message to an actor of this node.</summary>
+/// <summary>Compares a message through a circuit to a local actor with a message through a forwarding actor.</summary>
 internal sealed class ForwardCases
 {
-    // Long enough that no actor of either runs out of messages while others have some.
+    // Large enough to keep all actors on a route busy.
     private const int Chunk = 5_000;
 
-    // Each round takes other actors: with a single route, the ratio differs by a third from one process to the next.
+    // Each round uses different actors. With a single route, the ratio differs by a third from one process to the next.
     private const int Routes = 21;
 
     private static readonly object Message = new();
 
-    private readonly Arrivals _ours = new(Chunk);
-    private readonly Arrivals _theirs = new(Chunk);
+    private readonly ArrivalCounter _ours = new(Chunk);
+    private readonly ArrivalCounter _theirs = new(Chunk);
     private readonly PeerCircuits _circuits;
     private readonly PeerId[] _peers = new PeerId[Routes];
     private readonly IActorRef[] _forwarders = new IActorRef[Routes];
@@ -37,16 +37,16 @@ internal sealed class ForwardCases
     {
         yield return new Comparison(
             "local-message/forward", "message through a circuit to a local target",
-            Work.Processor("PeerCircuits.Send", times => Send(times, _peers[_ourRounds++ % Routes])),
-            Work.Processor("a forwarding actor", times => Tell(times, _forwarders[_theirRounds++ % Routes])), 1.19)
+            Workload.Processor("PeerCircuits.Send", times => Send(times, _peers[_ourRounds++ % Routes])),
+            Workload.Processor("a forwarding actor", times => Tell(times, _forwarders[_theirRounds++ % Routes])), 1.19)
         {
             BytesBound = 0,
         };
     }
 
-    private Task Send(int times, PeerId peer) => _ours.Pump(times, _ => _circuits.Send(peer, Message));
+    private Task Send(int times, PeerId peer) => _ours.SendAll(times, _ => _circuits.Send(peer, Message));
 
-    private Task Tell(int times, IActorRef forwarder) => _theirs.Pump(times, _ => forwarder.Tell(Message));
+    private Task Tell(int times, IActorRef forwarder) => _theirs.SendAll(times, _ => forwarder.Tell(Message));
 
     private sealed class Forwarder(IActorRef target) : UntypedActor
     {

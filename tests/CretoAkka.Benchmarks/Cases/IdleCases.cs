@@ -6,49 +6,49 @@ using CretoAkka.Configuration;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>What a node does whose peers have sessions, but no messages.</summary>
+/// <summary>Measures the CPU time of a node whose peers have sessions but exchange no messages.</summary>
 internal static class IdleCases
 {
     private const int Many = 1_000;
     private const int Few = 10;
-    private const int LongRounds = 5;
+    private const int SlowRounds = 5;
 
-    private static readonly TimeSpan Look = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
 
     public static IEnumerable<Comparison> All()
     {
-        var plain = Work.Figure("1,000 plain actors with heartbeats", _ => BusyWithHeartbeats(Many));
-        var many = Work.Figure("1,000 idle peers", _ => Busy(Many));
-        var few = Work.Figure("10 idle peers", _ => Busy(Few));
+        var plain = Workload.Custom("1,000 plain actors with heartbeats", _ => CpuTimeWithHeartbeats(Many));
+        var many = Workload.Custom("1,000 idle peers", _ => CpuTimeWithSessions(Many));
+        var few = Workload.Custom("10 idle peers", _ => CpuTimeWithSessions(Few));
         yield return Row(
-            "idle/1000-peers", "node with 1,000 idle peers that have sessions, a second", many, plain, 2.4);
+            "idle/1000-peers", "CPU time per second of a node with 1,000 idle sessions", many, plain, 2.4);
         yield return Row("idle/10-peers", "the same with 10 peers", few, plain, null);
-        // It would be 2 if each peer made the others dearer.
-        var twice = Work.Figure("2,000 idle peers", _ => Busy(2 * Many));
-        yield return Row("idle/growth", "what 2,000 peers add to 10, by twice what 1,000 add", twice, many, 1.4) with
+        // The ratio is 1 if the cost grows linearly with the peers, and 2 if it grows quadratically.
+        var twice = Workload.Custom("2,000 idle peers", _ => CpuTimeWithSessions(2 * Many));
+        yield return Row("idle/growth", "CPU time of 2,000 idle peers, relative to twice that of 1,000", twice, many, 1.4) with
         {
             Bare = few,
             Ratio = static (twice, once) => twice / (2 * once),
         };
     }
 
-    private static Comparison Row(string name, string what, Work ours, Work theirs, double? baseline) =>
+    private static Comparison Row(string name, string what, Workload ours, Workload theirs, double? baseline) =>
         new(name, what, ours, theirs, baseline)
         {
             Times = 1,
             IsWarmedUp = true,
-            MostRounds = LongRounds,
+            MaxRounds = SlowRounds,
             SharesRounds = true,
         };
 
-    private static async Task<double> Busy(int peers)
+    private static async Task<double> CpuTimeWithSessions(int peers)
     {
-        await using var nodes = new Neighbours();
-        await nodes.Meet(peers);
+        await using var nodes = new NodePair();
+        await nodes.Connect(peers);
         return await ProcessorTimeOfOneNode();
     }
 
-    private static async Task<double> BusyWithHeartbeats(int peers)
+    private static async Task<double> CpuTimeWithHeartbeats(int peers)
     {
         ActorSystem[] nodes = [MeasuredNode.QuietSystem("a"), MeasuredNode.QuietSystem("b")];
         for (var i = 0; i < peers; i++)
@@ -62,16 +62,16 @@ internal static class IdleCases
         return time;
     }
 
-    // In nanoseconds a second, while the process runs two nodes.
+    // Returns nanoseconds of CPU time per second. The process runs two nodes, so its time is halved.
     private static async Task<double> ProcessorTimeOfOneNode()
     {
-        await Task.Delay(Look);
+        await Task.Delay(Period);
         var before = Environment.CpuUsage.TotalTime;
-        await Task.Delay(Look);
-        return (Environment.CpuUsage.TotalTime - before).TotalNanoseconds / Look.TotalSeconds / 2;
+        await Task.Delay(Period);
+        return (Environment.CpuUsage.TotalTime - before).TotalNanoseconds / Period.TotalSeconds / 2;
     }
 
-    /// <summary>Pings the actor that it is told of, as often as a session does, and answers pings.</summary>
+    /// <summary>Pings another actor as often as a session sends heartbeats, and answers pings.</summary>
     private sealed class Heartbeats : UntypedActor, IWithTimers
     {
         public ITimerScheduler Timers { get; set; } = null!;
@@ -88,21 +88,21 @@ internal static class IdleCases
         }
     }
 
-    /// <summary>Two nodes in one process. To each of them, the other is as many peers as it should have.</summary>
-    private sealed class Neighbours : IAsyncDisposable
+    /// <summary>Two nodes in one process. Each node appears to the other as many different peers.</summary>
+    private sealed class NodePair : IAsyncDisposable
     {
         private readonly ActorSystem _a = Node("a");
         private readonly ActorSystem _b = Node("b");
 
-        public async Task Meet(int peers)
+        public async Task Connect(int peers)
         {
             var (a, b) = (PeerCircuits.Get(_a), PeerCircuits.Get(_b));
             foreach (var system in new[] { _a, _b })
-                system.ActorOf(new Arrivals(1).Receiver(), "target");
+                system.ActorOf(new ArrivalCounter(1).Receiver(), "target");
             for (var i = 1; i <= peers; i++)
             {
-                a.Connect(Name("b", i), "/user/target", new Cable(b, Name("a", 0), Name("a", i)));
-                b.Connect(Name("a", i), "/user/target", new Cable(a, Name("b", 0), Name("b", i)));
+                a.Connect(Name("b", i), "/user/target", new RenamingConnection(b, Name("a", 0), Name("a", i)));
+                b.Connect(Name("a", i), "/user/target", new RenamingConnection(a, Name("b", 0), Name("b", i)));
             }
             for (var i = 1; i <= peers; i++)
             {
@@ -126,8 +126,8 @@ internal static class IdleCases
             string.Create(CultureInfo.InvariantCulture, $"{node}-node-{number:00000}");
     }
 
-    /// <summary>Delivers what one node sends, in the name of one of its many.</summary>
-    private sealed class Cable(PeerCircuits to, string from, string peer) : IPeerConnection
+    /// <summary>Delivers a node's frames under the name of one of the peers that the node simulates.</summary>
+    private sealed class RenamingConnection(PeerCircuits to, string from, string peer) : IPeerConnection
     {
         private readonly byte[] _from = Encoding.UTF8.GetBytes(from);
         private readonly byte[] _peer = Encoding.UTF8.GetBytes(peer);

@@ -5,7 +5,7 @@ using CretoAkka.Configuration;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>An actor system with its peers and the settings that the library comes with.</summary>
+/// <summary>An actor system with peers and the library's default settings.</summary>
 internal sealed class MeasuredNode : IAsyncDisposable
 {
     private const int PeerCount = 1_000;
@@ -14,10 +14,10 @@ internal sealed class MeasuredNode : IAsyncDisposable
     private static readonly Config Quiet =
         ConfigurationFactory.ParseString("akka.loglevel = ERROR\nakka.stdout-loglevel = ERROR");
 
-    /// <summary>With so many peers that take calls, and room for more.</summary>
-    public MeasuredNode(int peers = PeerCount, int most = 0)
+    /// <summary>Starts a node whose peers get only calls. Its limit on peers leaves room for more.</summary>
+    public MeasuredNode(int peers = PeerCount, int maxPeers = 0)
     {
-        var settings = CretoSettings.Reference with { MaxPeers = Math.Max(peers + Spare, most) };
+        var settings = CretoSettings.Reference with { MaxPeers = Math.Max(peers + Spare, maxPeers) };
         System = QuietSystem("measured", new PeerCircuitsSetup { Settings = settings });
         Circuits = PeerCircuits.Get(System);
         for (var i = 0; i < peers; i++)
@@ -28,21 +28,21 @@ internal sealed class MeasuredNode : IAsyncDisposable
 
     public PeerCircuits Circuits { get; }
 
-    /// <summary>A system that says nothing but what went wrong.</summary>
+    /// <summary>Creates an actor system that logs only errors.</summary>
     public static ActorSystem QuietSystem(string name, params Setup[] setups) => ActorSystem.Create(
         name, ActorSystemSetup.Create([BootstrapSetup.Create().WithConfig(Quiet), .. setups]));
 
-    /// <summary>Waits until an actor has handled what it was told so far.</summary>
-    public static Task<ActorIdentity> Handled(IActorRef actor) =>
+    /// <summary>Waits until an actor has handled all messages that were sent to it so far.</summary>
+    public static Task<ActorIdentity> DrainMailbox(IActorRef actor) =>
         actor.Ask<ActorIdentity>(new Identify(0), TimeSpan.FromMinutes(5));
 
-    /// <summary>Waits until every sample of every peer has been read.</summary>
-    public async Task Settled()
+    /// <summary>Waits until every peer has latency statistics.</summary>
+    public async Task AwaitLatencyStats()
     {
         foreach (var peer in Circuits.GetPeers().Select(report => report.Peer))
         {
             while (Circuits.GetLatencyStats(peer).Samples == 0)
-                await Handled(Circuits.Supervisor);
+                await DrainMailbox(Circuits.Supervisor);
         }
     }
 

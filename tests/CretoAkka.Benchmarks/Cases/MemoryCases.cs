@@ -4,100 +4,102 @@ using CretoAkka.Prometheus;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>Memory of a peer that is closed and idle, its actor and a hundred samples with it.</summary>
+/// <summary>
+/// Measures the memory of an idle peer with a closed circuit, including its actor and 100 latency samples.
+/// </summary>
 internal static class MemoryCases
 {
     private const int Peers = 5_000;
     private const int PeersByDefault = 1_000;
     private const int Samples = 100;
-    private const int MostLooks = 1_000;
-    private const int LongRounds = 9;
+    private const int MaxPolls = 1_000;
+    private const int SlowRounds = 9;
     private const double Kilobyte = 1_024;
-    private const double Seed = 3.2;
+    private const double TargetKilobytes = 3.2;
 
-    // The sixth is the latency, which is always there.
-    private static readonly HashSet<string> Six =
+    // The sixth core metric is the latency, which is always exported.
+    private static readonly HashSet<string> CoreMetrics =
     [
         "circuit_breaker_state", "circuit_breaker_trips_total", "circuit_breaker_success_total",
         "circuit_breaker_failure_total", "circuit_breaker_rejected_total",
     ];
 
     private static readonly HashSet<string> None = [];
-    private static readonly WeakReference Before = new(null);
+    private static readonly WeakReference PreviousSystem = new(null);
     private static readonly HashSet<string> EveryMetric = [.. PeerCatalogue.All.Select(metric => metric.Name)];
 
     public static IEnumerable<Comparison> All()
     {
-        var seed = Work.Known("3.2 KB, without an actor", Seed * Kilobyte);
+        var target = Workload.Constant("3.2 KB, without an actor", TargetKilobytes * Kilobyte);
         yield return new Comparison(
-            "memory/peer", "memory of a peer", Work.Figure("a peer", times => PerPeer(times, None)), seed, 1.9)
+            "memory/peer", "memory of a peer", Workload.Custom("a peer", times => PerPeer(times, None)), target, 1.9)
         {
             Times = Peers,
             Unit = "B",
-            MostRounds = LongRounds,
+            MaxRounds = SlowRounds,
         };
         yield return new Comparison(
             "memory/six-metrics", "with the six core metrics, scraped",
-            Work.Figure("a peer", times => PerPeer(times, Six)), seed,
+            Workload.Custom("a peer", times => PerPeer(times, CoreMetrics)), target,
             3.4)
         {
             Times = Peers,
             Unit = "B",
-            MostRounds = LongRounds,
+            MaxRounds = SlowRounds,
         };
         yield return new Comparison(
             "memory/all-metrics", "with all metrics, scraped",
-            Work.Figure("a peer", times => PerPeer(times, EveryMetric)), seed, 9.8)
+            Workload.Custom("a peer", times => PerPeer(times, EveryMetric)), target, 9.8)
         {
             Times = Peers,
             Unit = "B",
-            MostRounds = LongRounds,
+            MaxRounds = SlowRounds,
         };
     }
 
-    /// <summary>The settings say which of a thousand peers have all metrics.</summary>
+    /// <summary>Measures 1,000 peers with the default export, in which only some peers have all metrics.</summary>
     public static IEnumerable<Comparison> ByDefault()
     {
-        var seed = Work.Known("3.2 KB, without an actor", Seed * Kilobyte);
+        var target = Workload.Constant("3.2 KB, without an actor", TargetKilobytes * Kilobyte);
         yield return new Comparison(
-            "scrape/memory", "with the export as it comes, of 1,000 peers, scraped",
-            Work.Figure("a peer", times => PerPeer(times, ofPeers: null)), seed, 3.7)
+            "scrape/memory", "with the default export of 1,000 peers, scraped",
+            Workload.Custom("a peer", times => PerPeer(times, selected: null)), target, 3.7)
         {
             Times = PeersByDefault,
             Unit = "B",
-            MostRounds = LongRounds,
+            MaxRounds = SlowRounds,
         };
     }
 
-    // Without a selection, the settings decide.
-    private static async Task<double> PerPeer(int peers, HashSet<string>? ofPeers)
+    // If no metrics are given, the settings select them.
+    private static async Task<double> PerPeer(int peers, HashSet<string>? selected)
     {
-        await Left();
-        await using var node = new MeasuredNode(peers: 0, most: peers);
-        Before.Target = node.System;
+        await CollectPreviousSystem();
+        await using var node = new MeasuredNode(peers: 0, maxPeers: peers);
+        PreviousSystem.Target = node.System;
         var registry = global::Prometheus.Metrics.NewCustomRegistry();
         var settings = node.Circuits.Settings.Metrics with { MaxPeers = peers };
-        using var metrics = ofPeers is null
+        using var metrics = selected is null
             ? PrometheusCircuitMetrics.Create(registry, settings)
-            : PrometheusCircuitMetrics.Create(registry, settings, ofPeers);
-        if (ofPeers is not { Count: 0 })
+            : PrometheusCircuitMetrics.Create(registry, settings, selected);
+        if (selected is not { Count: 0 })
             node.Circuits.ExportTo(metrics);
 
         var before = GC.GetTotalMemory(forceFullCollection: true);
         for (var i = 0; i < peers; i++)
             Use(node.Circuits, MeasuredNode.Peer(i));
-        await node.Settled();
+        await node.AwaitLatencyStats();
         await registry.CollectAndExportAsTextAsync(Stream.Null);
         var after = GC.GetTotalMemory(forceFullCollection: true);
         GC.KeepAlive(node);
         return (double)(after - before) / peers;
     }
 
-    // A system is still held by what ended it, and a thread by the slot of its last call: a round that began with them
-    // would count them as given back.
-    private static async Task Left()
+    // The previous actor system stays reachable for a while, from the code that terminated it and from a thread's last
+    // call slot. If it were collected during the next round, that round would measure too little memory.
+    private static async Task CollectPreviousSystem()
     {
-        for (var look = 0; look < MostLooks && Before.IsAlive; look++)
+        for (var poll = 0; poll < MaxPolls && PreviousSystem.IsAlive; poll++)
         {
             await Task.Factory.StartNew(
                 static () => GC.Collect(), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
@@ -108,6 +110,6 @@ internal static class MemoryCases
     {
         circuits.AddPeer(peer);
         for (var i = 0; i < Samples; i++)
-            Operations.Result(circuits.ExecuteAsync(peer, Operations.AtOnce, i));
+            Operations.Result(circuits.ExecuteAsync(peer, Operations.Immediate, i));
     }
 }

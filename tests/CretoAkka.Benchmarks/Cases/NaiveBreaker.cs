@@ -1,6 +1,6 @@
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>What one writes in ten minutes: a lock and a count; no deadline, sample or statistics.</summary>
+/// <summary>A minimal breaker: a lock and a failure count, without a timeout, latency samples or statistics.</summary>
 internal sealed class NaiveBreaker(int threshold)
 {
     private readonly Lock _lock = new();

@@ -5,18 +5,20 @@ using Prometheus;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>The series of a registry on another one, with the same names, labels and values, and nothing behind them.</summary>
+/// <summary>
+/// Copies the series of a registry into plain prometheus-net metrics with the same names, labels and values.
+/// </summary>
 internal static partial class PlainSeries
 {
-    /// <summary>Copies what a scrape of <paramref name="from"/> shows.</summary>
+    /// <summary>Copies all series that a scrape of <paramref name="from"/> returns.</summary>
     public static void Copy(CollectorRegistry from, CollectorRegistry to)
     {
         var metrics = global::Prometheus.Metrics.WithCustomRegistry(to);
         var (name, type) = ("", "");
         foreach (var line in Scrape(from).Split('\n'))
         {
-            if (TypeLine().Match(line) is { Success: true } told)
-                (name, type) = (told.Groups["name"].Value, told.Groups["type"].Value);
+            if (TypeLine().Match(line) is { Success: true } header)
+                (name, type) = (header.Groups["name"].Value, header.Groups["type"].Value);
             else if (SeriesLine().Match(line) is { Success: true } series)
                 Add(metrics, name, type, series);
         }

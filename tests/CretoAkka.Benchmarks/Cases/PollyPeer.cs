@@ -8,10 +8,10 @@ internal static class PollyPeer
 {
     private static readonly TimeSpan LongestBreak = TimeSpan.FromDays(1);
 
-    /// <summary>A circuit breaker around a timeout, with the numbers of this library's defaults.</summary>
+    /// <summary>Returns a circuit breaker around a timeout, configured like this library's defaults.</summary>
     public static ResiliencePipeline Closed() => Pipeline(TimeSpan.FromSeconds(30));
 
-    /// <summary>The same, open for a day.</summary>
+    /// <summary>Returns such a pipeline with its circuit open for a day.</summary>
     public static ResiliencePipeline Open()
     {
         var pipeline = Pipeline(LongestBreak);

@@ -1,6 +1,6 @@
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>Everything that is compared, in the order of the table. Add a class of cases here.</summary>
+/// <summary>All groups of comparisons, in the order of the report. Register new cases here.</summary>
 internal static class RatioCases
 {
     public static readonly CaseGroup[] All =
@@ -11,7 +11,7 @@ internal static class RatioCases
             return Task.FromResult(new StartedCases(cases.All(), cases));
         }),
         CaseGroup.OfNode(["call"], node => new CallCases(node).All()),
-        CaseGroup.OfNode(["async-call"], node => new YieldingCases(node).All()),
+        CaseGroup.OfNode(["async-call"], node => new AsyncCallCases(node).All()),
         CaseGroup.OfNode(["refusal"], node => new RefusalCases(node).All()),
         CaseGroup.OfNode(["local-message"], node => new ForwardCases(node).All()),
         new(["remote"], async () =>
@@ -21,11 +21,11 @@ internal static class RatioCases
         }),
         new(["transport"], TransportCases.Start),
         CaseGroup.OfNode(["step"], node => new StepCases(new CallCases(node).Polly).All()),
-        CaseGroup.OfNode(["call-share", "contention"], node => new LongCases(node).All()),
+        CaseGroup.OfNode(["call-share", "contention"], node => new CallOverheadCases(node).All()),
         CaseGroup.Of(["memory"], MemoryCases.All),
         new(["many-peers"], () =>
         {
-            var cases = new CrowdCases();
+            var cases = new ManyPeersCases();
             return Task.FromResult(new StartedCases(cases.All(), cases));
         }),
         CaseGroup.Of(["latency-window"], () => new WindowCases().All()),

@@ -4,7 +4,7 @@ using Polly.CircuitBreaker;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>Refusal while open.</summary>
+/// <summary>Measures how fast an open circuit refuses a call.</summary>
 internal sealed class RefusalCases
 {
     private readonly PeerCircuits _circuits;
@@ -19,27 +19,27 @@ internal sealed class RefusalCases
 
     public IEnumerable<Comparison> All()
     {
-        var answer = Work.Sync("PeerCircuits.TryExecuteAsync", Answered);
-        var thrown = Work.Sync("Polly's exception", PollyThrows);
+        var result = Workload.Sync("PeerCircuits.TryExecuteAsync", ReturnsRefusal);
+        var thrown = Workload.Sync("Polly's exception", PollyThrows);
         yield return new Comparison(
-            "refusal/result", "refusal as an answer", answer, thrown, 0.0072) { BytesBound = 0 };
+            "refusal/result", "refusal as a result", result, thrown, 0.0072) { BytesBound = 0 };
         yield return new Comparison(
-            "refusal/polly-outcome", "refusal as an answer",
-            answer, Work.Sync("Polly's ExecuteOutcomeAsync", PollyOutcome), 0.18)
+            "refusal/polly-outcome", "refusal as a result",
+            result, Workload.Sync("Polly's ExecuteOutcomeAsync", PollyOutcome), 0.18)
         {
             BytesBound = 0,
         };
         yield return new Comparison(
-            "refusal/exception", "refusal as an exception", Work.Sync("ours", Throws), thrown, 0.6);
+            "refusal/exception", "refusal as an exception", Workload.Sync("ours", Throws), thrown, 0.6);
     }
 
-    private void Answered(int times)
+    private void ReturnsRefusal(int times)
     {
         for (var i = 0; i < times; i++)
         {
-            var answer = _circuits.TryExecuteAsync(_peer, Operations.AtOnce, i);
-            if (!answer.IsCompletedSuccessfully || answer.Result.Rejection is null)
-                throw new InvalidOperationException("An open circuit admitted.");
+            var result = _circuits.TryExecuteAsync(_peer, Operations.Immediate, i);
+            if (!result.IsCompletedSuccessfully || result.Result.Rejection is null)
+                throw new InvalidOperationException("An open circuit admitted a call.");
         }
     }
 
@@ -49,8 +49,8 @@ internal sealed class RefusalCases
         {
             try
             {
-                _circuits.ExecuteAsync(_peer, Operations.AtOnce, i).AsTask().GetAwaiter().GetResult();
-                throw new InvalidOperationException("An open circuit admitted.");
+                _circuits.ExecuteAsync(_peer, Operations.Immediate, i).AsTask().GetAwaiter().GetResult();
+                throw new InvalidOperationException("An open circuit admitted a call.");
             }
             catch (CircuitOpenException)
             {
@@ -64,8 +64,8 @@ internal sealed class RefusalCases
         {
             try
             {
-                _polly.ExecuteAsync(static (s, ct) => Operations.AtOnce(s, ct), i).AsTask().GetAwaiter().GetResult();
-                throw new InvalidOperationException("An open circuit admitted.");
+                _polly.ExecuteAsync(static (s, ct) => Operations.Immediate(s, ct), i).AsTask().GetAwaiter().GetResult();
+                throw new InvalidOperationException("An open circuit admitted a call.");
             }
             catch (BrokenCircuitException)
             {
@@ -83,7 +83,7 @@ internal sealed class RefusalCases
                 .AsTask().GetAwaiter().GetResult();
             ResilienceContextPool.Shared.Return(context);
             if (outcome.Exception is not BrokenCircuitException)
-                throw new InvalidOperationException("An open circuit admitted.");
+                throw new InvalidOperationException("An open circuit admitted a call.");
         }
     }
 }

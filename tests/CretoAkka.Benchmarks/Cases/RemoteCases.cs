@@ -4,12 +4,14 @@ using CretoAkka.Benchmarks.Remote;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>Acknowledged messages to another node, beside what Akka.Remote does without acknowledging them.</summary>
+/// <summary>
+/// Compares acknowledged messages to another node with plain Akka.Remote, which acknowledges nothing.
+/// </summary>
 internal sealed class RemoteCases : IAsyncDisposable
 {
-    // A third of what waits for one peer at most: nothing overflows.
+    // Less than a third of a peer's queue limit, so the queue never overflows.
     private const int Ahead = 300;
-    private const int MostLooks = 100_000;
+    private const int MaxPolls = 100_000;
 
     private readonly RemotePair _default;
     private readonly RemotePair _protobuf;
@@ -23,7 +25,7 @@ internal sealed class RemoteCases : IAsyncDisposable
     public IEnumerable<Comparison> All() =>
         new[] { Of100Bytes(), Of1KB(), Of10KB(), Of70KB(), Of100KB(), OneAtATime() }.SelectMany(InTheSameRounds);
 
-    // Rows of one message size share their rounds, so they meet the same disturbances.
+    // Rows of one message size share their rounds, so they see the same noise.
     private static IEnumerable<Comparison> InTheSameRounds(Comparison[] rows) =>
         rows.Select((row, index) => row with { SharesRounds = index > 0, RoundsFactor = 3 });
 
@@ -34,8 +36,8 @@ internal sealed class RemoteCases : IAsyncDisposable
         var session = Session(message);
         return
         [
-            new("remote/100b-default", What, session, ByDefault(message), 0.063) { Check = Settled },
-            new("remote/100b", What, session, BySame(message), 0.35),
+            new("remote/100b-default", What, session, TellWithDefaultSerializer(message), 0.063) { Check = CheckAllDelivered },
+            new("remote/100b", What, session, TellWithSameSerializer(message), 0.35),
         ];
     }
 
@@ -43,10 +45,10 @@ internal sealed class RemoteCases : IAsyncDisposable
     {
         const string What = "1 KB to another node, acknowledged";
         var message = Proposal.Of(1_000);
-        var (session, bare, batches) = (Session(message), BySame(message), Batches(message));
+        var (session, bare, batches) = (Session(message), TellWithSameSerializer(message), Batches(message));
         return
         [
-            new("remote/1kb-default", What, session, ByDefault(message), 0.13) { Check = Settled },
+            new("remote/1kb-default", What, session, TellWithDefaultSerializer(message), 0.13) { Check = CheckAllDelivered },
             new("remote/1kb", What, session, bare, 0.67),
             new("remote/1kb-batches", What, session, batches, 1.2),
             new("remote/1kb-socket", "1 KB through a session over a socket", OverSocket(message, Ahead), bare, 0.42),
@@ -57,10 +59,10 @@ internal sealed class RemoteCases : IAsyncDisposable
     {
         const int Few = Ahead / 10;
         var message = Proposal.Of(10_000);
-        var (session, bare, batches) = (Session(message, Few), BySame(message, Few), Batches(message, Few));
+        var (session, bare, batches) = (Session(message, Few), TellWithSameSerializer(message, Few), Batches(message, Few));
         return
         [
-            new("remote/10kb", "10 KB to another node, acknowledged", session, bare, 1.0) { Check = Settled },
+            new("remote/10kb", "10 KB to another node, acknowledged", session, bare, 1.0) { Check = CheckAllDelivered },
             new("remote/10kb-batches", "10 KB to another node, acknowledged", session, batches, 1.0),
             new("remote/10kb-socket", "10 KB through a session over a socket", OverSocket(message, Few), bare, 0.52),
         ];
@@ -72,17 +74,17 @@ internal sealed class RemoteCases : IAsyncDisposable
         const int Few = Ahead / 70;
         var message = Proposal.Of(70_000);
         return [new(
-            "remote/70kb", "70 KB to another node, acknowledged", Session(message, Few), BySame(message, Few), 1.4)];
+            "remote/70kb", "70 KB to another node, acknowledged", Session(message, Few), TellWithSameSerializer(message, Few), 1.4)];
     }
 
     private Comparison[] Of100KB()
     {
         const int Few = Ahead / 100;
         var message = Proposal.Of(100_000);
-        var (session, bare) = (Session(message, Few), BySame(message, Few));
+        var (session, bare) = (Session(message, Few), TellWithSameSerializer(message, Few));
         return
         [
-            new("remote/100kb", "100 KB to another node, acknowledged", session, bare, 0.76) { Check = Settled },
+            new("remote/100kb", "100 KB to another node, acknowledged", session, bare, 0.76) { Check = CheckAllDelivered },
             new("remote/100kb-socket", "100 KB through a session over a socket", OverSocket(message, Few), bare, 0.43),
         ];
     }
@@ -109,43 +111,43 @@ internal sealed class RemoteCases : IAsyncDisposable
         await _socket.DisposeAsync();
     }
 
-    private Work ByDefault(Proposal message) => Bare("Akka.Remote, default serializer", _default, message);
+    private Workload TellWithDefaultSerializer(Proposal message) => Bare("Akka.Remote, default serializer", _default, message);
 
-    private Work BySame(Proposal message, int? ahead = null) =>
+    private Workload TellWithSameSerializer(Proposal message, int? ahead = null) =>
         Bare("Akka.Remote, the same serializer", _protobuf, message, ahead);
 
     private void Send(Proposal message) => _protobuf.Circuits.Send(_protobuf.Peer, message);
 
-    private Work Session(Proposal message, int? ahead = null) => Work.Async(
-        "through a session", times => _protobuf.Arrivals.Pump(times, _ => Send(message), ahead));
+    private Workload Session(Proposal message, int? ahead = null) => Workload.Async(
+        "through a session", times => _protobuf.Arrivals.SendAll(times, _ => Send(message), ahead));
 
-    private Work OverSocket(Proposal message, int ahead) => Work.Async(
+    private Workload OverSocket(Proposal message, int ahead) => Workload.Async(
         "over a socket",
-        times => _socket.Arrivals.Pump(times, _ => _socket.Circuits.Send(_socket.Peer, message), ahead));
+        times => _socket.Arrivals.SendAll(times, _ => _socket.Circuits.Send(_socket.Peer, message), ahead));
 
-    private static Work Bare(string name, RemotePair pair, Proposal message, int? ahead = null) => Work.Async(
-        name, times => pair.Arrivals.Pump(times, _ => pair.Target.Tell(message, ActorRefs.NoSender), ahead));
+    private static Workload Bare(string name, RemotePair pair, Proposal message, int? ahead = null) => Workload.Async(
+        name, times => pair.Arrivals.SendAll(times, _ => pair.Target.Tell(message, ActorRefs.NoSender), ahead));
 
-    // What a session over Akka.Remote takes at the least, by Akka's serializers.
-    private Work Batches(Proposal message, int? ahead = null) => Work.Async(
+    // The lower bound for the cost of any session that uses Akka.Remote and Akka's serializers.
+    private Workload Batches(Proposal message, int? ahead = null) => Workload.Async(
         "batches without a session",
-        times => _protobuf.Arrivals.Pump(times, _ => _protobuf.Packer.Tell(message, ActorRefs.NoSender), ahead));
+        times => _protobuf.Arrivals.SendAll(times, _ => _protobuf.Packer.Tell(message, ActorRefs.NoSender), ahead));
 
-    private Work OneByOne(string name, Action send, RemotePair? pair = null) => Work.Async(name, async times =>
+    private Workload OneByOne(string name, Action send, RemotePair? pair = null) => Workload.Async(name, async times =>
     {
         for (var i = 0; i < times; i++)
-            await (pair ?? _protobuf).Arrivals.Pump(1, _ => send());
+            await (pair ?? _protobuf).Arrivals.SendAll(1, _ => send());
     });
 
-    // All that was accepted was delivered, and its peer has said so.
-    private async Task<string?> Settled()
+    // Checks that the peer has acknowledged every message that was accepted.
+    private async Task<string?> CheckAllDelivered()
     {
-        for (var look = 0; look < MostLooks; look++)
+        for (var poll = 0; poll < MaxPolls; poll++)
         {
             var ledger = _protobuf.Circuits.GetMessages(_protobuf.Peer).Ledger;
             if (ledger.Accepted == ledger.Delivered)
                 return null;
-            await MeasuredNode.Handled(_protobuf.Circuits.Supervisor);
+            await MeasuredNode.DrainMailbox(_protobuf.Circuits.Supervisor);
         }
         return FormattableString.Invariant($"{_protobuf.Circuits.GetMessages(_protobuf.Peer).Ledger}");
     }

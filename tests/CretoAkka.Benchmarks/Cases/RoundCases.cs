@@ -3,7 +3,7 @@ using CretoAkka.Benchmarks.Rounds;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>Quorum rounds through circuits, beside the same rounds with plain Tell, on both transports.</summary>
+/// <summary>Compares quorum rounds through circuits with the same rounds by plain Tell, on both transports.</summary>
 internal sealed class RoundCases : IAsyncDisposable
 {
     private static readonly (string Name, string Unit, Func<RoundCost, double> Of)[] Figures =
@@ -14,8 +14,8 @@ internal sealed class RoundCases : IAsyncDisposable
         ("frames", "", cost => cost.Frames),
     ];
 
-    private readonly Dictionary<RoundCarrier, RoundProcess> _processes =
-        Enum.GetValues<RoundCarrier>().ToDictionary(carrier => carrier, carrier => new RoundProcess(carrier));
+    private readonly Dictionary<RoundSide, RoundProcess> _processes =
+        Enum.GetValues<RoundSide>().ToDictionary(side => side, side => new RoundProcess(side));
 
     public IEnumerable<Comparison> All() => RoundShape.All.SelectMany(
         shape => Rows(shape).Select((row, index) => row with { SharesRounds = index > 0 }));
@@ -28,11 +28,11 @@ internal sealed class RoundCases : IAsyncDisposable
 
     private IEnumerable<Comparison> Rows(RoundShape shape)
     {
-        var circuits = new Side("circuits on DotNetty", _processes[RoundCarrier.Circuits], shape);
-        var circuitsOnSockets = new Side("circuits on sockets", _processes[RoundCarrier.CircuitsOnSockets], shape);
-        var tell = new Side("Tell on DotNetty", _processes[RoundCarrier.SameSerializer], shape);
-        var tellOnSockets = new Side("Tell on sockets", _processes[RoundCarrier.TellOnSockets], shape);
-        var byDefault = new Side("Tell with the default serializer", _processes[RoundCarrier.DefaultSerializer], shape);
+        var circuits = new Side("circuits on DotNetty", _processes[RoundSide.Circuits], shape);
+        var circuitsOnSockets = new Side("circuits on sockets", _processes[RoundSide.CircuitsOnSockets], shape);
+        var tell = new Side("Tell on DotNetty", _processes[RoundSide.SameSerializer], shape);
+        var tellOnSockets = new Side("Tell on sockets", _processes[RoundSide.TellOnSockets], shape);
+        var byDefault = new Side("Tell with the default serializer", _processes[RoundSide.DefaultSerializer], shape);
         foreach (var (figure, unit, of) in Figures)
         {
             yield return Row("", circuits, tell);
@@ -42,7 +42,7 @@ internal sealed class RoundCases : IAsyncDisposable
             yield return Row("-both-sockets", circuitsOnSockets, tellOnSockets);
 
             Comparison Row(string suffix, Side ours, Side theirs, double? baseline = null) =>
-                new($"round/{shape.Name}-{figure}{suffix}", $"{shape.What}, {ours.Name}", ours.Figure(of), theirs.Figure(of), baseline)
+                new($"round/{shape.Name}-{figure}{suffix}", $"{shape.What}, {ours.Name}", ours.Custom(of), theirs.Custom(of), baseline)
                 {
                     Unit = unit,
                     Times = 1,
@@ -50,21 +50,21 @@ internal sealed class RoundCases : IAsyncDisposable
         }
     }
 
-    // One turn gives all figures. The first figure that is asked for runs the turn, and the others read its result.
+    // One run yields all figures. The first figure that is requested starts the run, and the others reuse its result.
     private sealed class Side(string name, RoundProcess process, RoundShape shape)
     {
-        private readonly List<RoundCost> _turns = [];
+        private readonly List<RoundCost> _runs = [];
 
         public string Name => name;
 
-        public Work Figure(Func<RoundCost, double> of)
+        public Workload Custom(Func<RoundCost, double> of)
         {
             var next = 0;
-            return Work.Figure(name, async _ =>
+            return Workload.Custom(name, async _ =>
             {
-                if (next == _turns.Count)
-                    _turns.Add(await process.Run(shape));
-                return of(_turns[next++]);
+                if (next == _runs.Count)
+                    _runs.Add(await process.Run(shape));
+                return of(_runs[next++]);
             });
         }
     }

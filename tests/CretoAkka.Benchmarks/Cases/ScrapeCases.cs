@@ -5,10 +5,10 @@ using Prometheus;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>What a scrape of a thousand peers takes, and what it takes from calls.</summary>
+/// <summary>Measures how long a scrape of 1,000 peers takes, and how much it slows calls down.</summary>
 internal sealed class ScrapeCases
 {
-    // Several scrapes long.
+    // Enough calls to last for several scrapes.
     private const int CallsDuringScrapes = 500_000;
 
     private readonly MeasuredNode _node;
@@ -31,12 +31,12 @@ internal sealed class ScrapeCases
         _node.Circuits.ExportTo(_metrics);
         PlainSeries.Copy(_ours, _theirs);
         yield return new Comparison(
-            "scrape/duration", "scrape of 1,000 peers", Work.Async("the circuits", times => Scrape(_ours, times)),
-            Work.Async("as many series that nobody reads", times => Scrape(_theirs, times)), 1.07);
+            "scrape/duration", "scrape of 1,000 peers", Workload.Async("the circuits", times => Scrape(_ours, times)),
+            Workload.Async("as many plain series", times => Scrape(_theirs, times)), 1.07);
         yield return new Comparison(
             "scrape/calls", "calls while it runs",
-            Work.Figure("scraping the circuits", times => CallDuring(_ours, times)),
-            Work.Figure("scraping as many series", times => CallDuring(_theirs, times)), 1.0)
+            Workload.Custom("scraping the circuits", times => CallDuring(_ours, times)),
+            Workload.Custom("scraping as many series", times => CallDuring(_theirs, times)), 1.0)
         {
             Times = CallsDuringScrapes,
             Check = () => Task.FromResult(_count.Difference()),
@@ -49,8 +49,7 @@ internal sealed class ScrapeCases
             await registry.CollectAndExportAsTextAsync(Stream.Null);
     }
 
-    // A scrape runs beside the calls from before the first until after the last. How long the last scrape goes on when
-    // they are over is not theirs.
+    // Scrapes run from before the first call until after the last. Only the calls are timed.
     private async Task<double> CallDuring(CollectorRegistry registry, int times)
     {
         var scraping = true;
@@ -66,7 +65,7 @@ internal sealed class ScrapeCases
         await started.Task;
         var began = Stopwatch.GetTimestamp();
         for (var i = 0; i < times; i++)
-            Operations.Result(_node.Circuits.ExecuteAsync(_peer, Operations.AtOnce, i));
+            Operations.Result(_node.Circuits.ExecuteAsync(_peer, Operations.Immediate, i));
         var took = Stopwatch.GetElapsedTime(began);
         Volatile.Write(ref scraping, false);
         await scraper;

@@ -3,8 +3,8 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>The decision itself.</summary>
-internal sealed class StepCases(Work polly)
+/// <summary>Measures one step of the circuit's pure state machine.</summary>
+internal sealed class StepCases(Workload polly)
 {
     private readonly CircuitPolicy _policy = new() { FailureThreshold = 1 };
     private readonly Circuit _closed = Circuit.Create(new CircuitPolicy());
@@ -13,12 +13,12 @@ internal sealed class StepCases(Work polly)
     {
         yield return new Comparison(
             "step/unchanged", "Step, an outcome that changes nothing",
-            Work.Sync("Circuit.Step", Unchanged), polly, 0.0076)
+            Workload.Sync("Circuit.Step", Unchanged), polly, 0.0076)
         {
             BytesBound = 0,
         };
         yield return new Comparison(
-            "step/transition", "Step, a transition", Work.Sync("Circuit.Step", Transition), polly, 0.11);
+            "step/transition", "Step, a transition", Workload.Sync("Circuit.Step", Transition), polly, 0.11);
     }
 
     private void Unchanged(int times)

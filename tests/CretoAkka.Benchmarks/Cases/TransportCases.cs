@@ -4,7 +4,7 @@ using CretoAkka.Configuration;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>Streams of messages through circuits, on the socket transport and on DotNetty.</summary>
+/// <summary>Compares streams of messages through circuits on the socket transport and on DotNetty.</summary>
 internal sealed class TransportCases(RemotePair sockets, RemotePair dotNetty) : IAsyncDisposable
 {
     // With the tolerance of a quarter, no stream may be more than a tenth slower on sockets.
@@ -33,7 +33,7 @@ internal sealed class TransportCases(RemotePair sockets, RemotePair dotNetty) : 
         var message = Proposal.Of(bytes);
         return new($"transport/{name}", $"messages of {bytes} bytes, on sockets", On("sockets", sockets), On("DotNetty", dotNetty), Baseline);
 
-        Work On(string transport, RemotePair pair) => Work.Async(
-            $"circuits on {transport}", times => pair.Arrivals.Pump(times, _ => pair.Circuits.Send(pair.Peer, message), ahead));
+        Workload On(string transport, RemotePair pair) => Workload.Async(
+            $"circuits on {transport}", times => pair.Arrivals.SendAll(times, _ => pair.Circuits.Send(pair.Peer, message), ahead));
     }
 }

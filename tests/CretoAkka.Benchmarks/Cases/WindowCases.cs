@@ -3,20 +3,20 @@ using CretoAkka.Core.Latency;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>One more latency, and the percentile of the last hundred.</summary>
+/// <summary>Measures recording one latency and reading a percentile of the last 100.</summary>
 internal sealed class WindowCases
 {
     private const int Capacity = 100;
     private const int Samples = 4_096;
 
-    // Unpredictable, as latencies are: a branch that is guessed right every time would flatter either side.
-    private readonly TimeSpan[] _samples = Unpredictable();
+    // The samples are random, like real latencies. Predictable branches would make both sides look too fast.
+    private readonly TimeSpan[] _samples = RandomSamples();
     private readonly LatencyWindow _window = new(Capacity);
-    // Whole numbers: sorting them is several times cheaper than sorting spans, and would be what one does.
+    // The alternative sorts integers, because that is several times faster than sorting TimeSpans.
     private readonly long[] _ring = new long[Capacity];
     private readonly long[] _copy = new long[Capacity];
 
-    // Both start full: an empty slot is no sample to sort.
+    // Both windows start full, so that neither sorts empty slots.
     public WindowCases()
     {
         RecordAndRead(Capacity);
@@ -27,11 +27,11 @@ internal sealed class WindowCases
     public IEnumerable<Comparison> All()
     {
         yield return new Comparison(
-            "latency-window/p99", "window of 100, record and read P99", Work.Sync("LatencyWindow", RecordAndRead),
-            Work.Sync("sorting a copy", SortACopy), 0.048)
+            "latency-window/p99", "window of 100, record and read P99", Workload.Sync("LatencyWindow", RecordAndRead),
+            Workload.Sync("sorting a copy", SortACopy), 0.048)
         {
             BytesBound = 0,
-            Check = SameAnswer,
+            Check = CheckSamePercentile,
         };
     }
 
@@ -66,7 +66,7 @@ internal sealed class WindowCases
         return _copy;
     }
 
-    private Task<string?> SameAnswer()
+    private Task<string?> CheckSamePercentile()
     {
         RecordAndRead(Samples);
         SortACopy(Samples);
@@ -74,7 +74,7 @@ internal sealed class WindowCases
         return Task.FromResult(same ? null : "the two percentiles differ");
     }
 
-    private static TimeSpan[] Unpredictable()
+    private static TimeSpan[] RandomSamples()
     {
         var random = new Random(20_260_101);
         return [.. Enumerable.Range(0, Samples).Select(_ => TimeSpan.FromMicroseconds(random.Next(100, 100_000)))];

@@ -4,7 +4,7 @@ using Polly;
 
 namespace CretoAkka.Benchmarks.Details;
 
-/// <summary>A call through a closed circuit, beside Polly's.</summary>
+/// <summary>Compares a call through a closed circuit with a call through Polly.</summary>
 [MemoryDiagnoser]
 public class CallBenchmarks
 {
@@ -19,10 +19,10 @@ public class CallBenchmarks
     public async Task CleanUp() => await _node!.DisposeAsync();
 
     [Benchmark]
-    public int Creto() => Operations.Result(_node!.Circuits.ExecuteAsync(_peer, Operations.AtOnce, 1));
+    public int Creto() => Operations.Result(_node!.Circuits.ExecuteAsync(_peer, Operations.Immediate, 1));
 
     [Benchmark(Baseline = true)]
-    public int Polly() => Operations.Result(_polly.ExecuteAsync(static (s, ct) => Operations.AtOnce(s, ct), 1));
+    public int Polly() => Operations.Result(_polly.ExecuteAsync(static (s, ct) => Operations.Immediate(s, ct), 1));
 
     [Benchmark]
     public async Task<int> CretoYielding() => await _node!.Circuits.ExecuteAsync(_peer, Operations.Later, 1);

@@ -4,7 +4,7 @@ using CretoAkka.Core.Latency;
 
 namespace CretoAkka.Benchmarks.Details;
 
-/// <summary>The pure core: one step of a circuit, one latency more in a window.</summary>
+/// <summary>Measures the pure core: one step of a circuit, and recording one latency.</summary>
 [MemoryDiagnoser]
 public class CoreBenchmarks
 {

@@ -7,7 +7,9 @@ using CretoAkka.Experiments.Proxies;
 
 namespace CretoAkka.Benchmarks.Links;
 
-/// <summary>Sends bulk between two new nodes over the <see cref="DelayedLink"/>, and critical messages meanwhile.</summary>
+/// <summary>
+/// Sends bulk data between two new nodes over the <see cref="DelayedLink"/>, and critical messages at the same time.
+/// </summary>
 internal sealed class BulkTransfer(int megabytes, bool usesCircuit, string hocon)
 {
     private const int ChunkBytes = 100_000;
@@ -20,7 +22,9 @@ internal sealed class BulkTransfer(int megabytes, bool usesCircuit, string hocon
     private readonly int _chunks = megabytes * 1_000_000 / ChunkBytes;
     private int _receivedChunks;
 
-    /// <summary>Returns how long the bulk took, and the sorted one-way latencies of the critical messages.</summary>
+    /// <summary>
+    /// Returns the duration of the transfer, and the sorted one-way latencies of the critical messages.
+    /// </summary>
     public async Task<(TimeSpan Duration, TimeSpan[] Latencies)> RunAsync()
     {
         var (sender, receiver) = (Start("a", DelayedLink.SenderPort), Start("b", DelayedLink.ReceiverPort));
@@ -58,7 +62,7 @@ internal sealed class BulkTransfer(int megabytes, bool usesCircuit, string hocon
             await send(Stopwatch.GetTimestamp(), MessageClass.Critical);
     }
 
-    // Both sides get Akka's heartbeat pause, because plain Tell's heartbeats wait behind the bulk.
+    // Both sides keep Akka's long heartbeat pause, because with plain Tell the heartbeats queue behind the bulk data.
     private ExtendedActorSystem Start(string name, int port)
     {
         var text = $$"""

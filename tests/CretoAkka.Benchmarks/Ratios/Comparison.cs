@@ -1,56 +1,64 @@
 namespace CretoAkka.Benchmarks.Ratios;
 
-/// <summary>What is compared with what, and how the ratio should come out.</summary>
+/// <summary>One row of the report: a workload of the library, and the alternative that it is compared with.</summary>
 /// <param name="Name">The group and the row, as in <c>call/polly</c>.</param>
-/// <param name="What">The work, in words.</param>
-/// <param name="Ours">This library's.</param>
-/// <param name="Theirs">What it is measured against.</param>
-/// <param name="Baseline">The ratio that was measured for the release; null: shown for comparison only.</param>
-internal sealed record Comparison(string Name, string What, Work Ours, Work Theirs, double? Baseline)
+/// <param name="What">A description of the workload.</param>
+/// <param name="Ours">The workload that uses the library.</param>
+/// <param name="Theirs">The alternative.</param>
+/// <param name="Baseline">The ratio that was recorded for a release, or null if the row has no bound.</param>
+internal sealed record Comparison(string Name, string What, Workload Ours, Workload Theirs, double? Baseline)
 {
     // Wide enough for the noise between runs, so that only a regression fails.
     private const double Tolerance = 1.25;
 
-    /// <summary>The highest ratio that is no regression; null: no bound.</summary>
+    /// <summary>The highest ratio that is not a regression, or null if there is no bound.</summary>
     public double? Bound => Baseline * Tolerance;
 
-    /// <summary>What both add to: their cost over this is compared. Null: they are compared whole.</summary>
-    public Work? Bare { get; init; }
+    /// <summary>
+    /// The operation without a breaker. If it is set, its cost is subtracted from both sides before they are compared.
+    /// </summary>
+    public Workload? Bare { get; init; }
 
-    /// <summary>How one round's two figures become its ratio.</summary>
+    /// <summary>Computes the ratio from the two values of one round.</summary>
     public Func<double, double, double> Ratio { get; init; } = static (ours, theirs) => ours / theirs;
 
-    /// <summary>What the figures are in.</summary>
+    /// <summary>The unit of the measured values.</summary>
     public string Unit { get; init; } = "ns";
 
-    /// <summary>Operations of a run; null: as many as fill one.</summary>
+    /// <summary>The number of operations in one sample. If it is null, the number is calibrated.</summary>
     public int? Times { get; init; }
 
     /// <summary>
-    /// Whether both run until their code is compiled for good before they are measured. Where <see cref="Times"/> is
-    /// null they do.
+    /// Whether the workloads are warmed up although <see cref="Times"/> is set. Calibration always warms them up.
     /// </summary>
     public bool IsWarmedUp { get; init; }
 
-    /// <summary>What is measured for it.</summary>
-    public IReadOnlyList<Work> Works => Bare is { } bare ? [Ours, Theirs, bare] : [Ours, Theirs];
+    /// <summary>All workloads that this row needs.</summary>
+    public IReadOnlyList<Workload> Workloads => Bare is { } bare ? [Ours, Theirs, bare] : [Ours, Theirs];
 
-    /// <summary>Whether it is measured in the rounds of the one before it: a work that they share is measured once.</summary>
+    /// <summary>
+    /// Whether this row is measured in the same rounds as the previous row. A workload that both rows use then runs
+    /// only once in each round.
+    /// </summary>
     public bool SharesRounds { get; init; }
 
-    /// <summary>How many times as many rounds as are asked for: more where a moment of the machine decides.</summary>
+    /// <summary>Multiplies the number of rounds, for rows that are sensitive to noise.</summary>
     public int RoundsFactor { get; init; } = 1;
 
-    /// <summary>Rounds at most, where one takes long; null: as many as are asked for.</summary>
-    public int? MostRounds { get; init; }
+    /// <summary>Limits the number of rounds, for rows whose rounds are slow.</summary>
+    public int? MaxRounds { get; init; }
 
-    /// <summary>The bytes an operation may allocate, or add to the bare one; null: no bound.</summary>
+    /// <summary>
+    /// The bytes that one operation may allocate, not counting those of the bare operation. Null means no limit.
+    /// </summary>
     public double? BytesBound { get; init; }
 
-    /// <summary>Says what was not as it should be after the runs; null: nothing to look at.</summary>
+    /// <summary>
+    /// Runs after the measurement. Returns a description of a wrong result, or null if the results were right.
+    /// </summary>
     public Func<Task<string?>>? Check { get; init; }
 
-    /// <summary>What ours adds to theirs, as a share of an operation that takes so long.</summary>
+    /// <summary>Expresses the library's overhead as a fraction of an operation of the given duration.</summary>
     public static Func<double, double, double> ShareOf(TimeSpan operation) =>
         (ours, theirs) => (ours - theirs) / operation.TotalNanoseconds;
 }

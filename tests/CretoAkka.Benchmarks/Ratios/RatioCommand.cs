@@ -8,8 +8,8 @@ namespace CretoAkka.Benchmarks.Ratios;
 /// </summary>
 internal static class RatioCommand
 {
-    private const int FewestRounds = 15;
-    private const int UsualRounds = 21;
+    private const int MinRounds = 15;
+    private const int DefaultRounds = 21;
 
     private static IEnumerable<string> Groups =>
         RatioCases.All.SelectMany(group => group.Names).Distinct(StringComparer.Ordinal);
@@ -19,7 +19,7 @@ internal static class RatioCommand
         if (Parse(args) is not { } options)
         {
             await Console.Error.WriteLineAsync(
-                $"usage: ratios [--out DIR] [--only NAME] [--rounds N], N of {FewestRounds} or more");
+                $"usage: ratios [--out DIR] [--only NAME] [--rounds N], N of {MinRounds} or more");
             return 2;
         }
 
@@ -46,9 +46,9 @@ internal static class RatioCommand
 
     private static async Task<List<RatioResult>> Measure(Options options)
     {
-        var harness = new Interleaved(options.Rounds);
+        var harness = new InterleavedRunner(options.Rounds);
         var results = new List<RatioResult>();
-        foreach (var group in RatioCases.All.Where(g => g.Names.Any(options.Concerns)))
+        foreach (var group in RatioCases.All.Where(g => g.Names.Any(options.NamesGroup)))
         {
             await using var cases = await group.Start();
             foreach (var together in ByRounds([.. cases.All.Where(row => options.Selects(row.Name))]))
@@ -92,7 +92,7 @@ internal static class RatioCommand
                 case "--only" when value.Length > 0:
                     options = options with { Only = RowCodes.ToName(value) };
                     break;
-                case "--rounds" when int.TryParse(value, CultureInfo.InvariantCulture, out var n) && n >= FewestRounds:
+                case "--rounds" when int.TryParse(value, CultureInfo.InvariantCulture, out var n) && n >= MinRounds:
                     options = options with { Rounds = n };
                     break;
                 default:
@@ -108,12 +108,12 @@ internal static class RatioCommand
 
         public string Only { get; init; } = "";
 
-        public int Rounds { get; init; } = UsualRounds;
+        public int Rounds { get; init; } = DefaultRounds;
 
-        /// <summary>Whether it asks for a group, or for one of its rows.</summary>
-        public bool Concerns(string group) => GroupOf(Only) == group;
+        /// <summary>Returns whether <c>--only</c> names this group or one of its rows.</summary>
+        public bool NamesGroup(string group) => GroupOf(Only) == group;
 
-        /// <summary>Whether it asks for a row: by its name or by its group's.</summary>
+        /// <summary>Returns whether <c>--only</c> names this row or its group.</summary>
         public bool Selects(string row) => Only == row || Only == GroupOf(row);
 
         private static string GroupOf(string name) => name.Split('/')[0];

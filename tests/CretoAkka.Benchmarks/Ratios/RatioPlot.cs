@@ -5,10 +5,12 @@ using OxyPlot.Series;
 
 namespace CretoAkka.Benchmarks.Ratios;
 
-/// <summary>Every row that has a bound, as a share of it: what is left of the line has reached it.</summary>
+/// <summary>
+/// Plots each ratio as a fraction of its bound. Rows to the left of the line are within their bounds.
+/// </summary>
 internal static class RatioPlot
 {
-    private const double Least = 0.01;
+    private const double MinFraction = 0.01;
     private const double RowHeight = 24;
     private const double Frame = 90;
 
@@ -16,7 +18,7 @@ internal static class RatioPlot
     {
         RatioResult[] rows = [.. results.Where(result => result.Bound is not null).Reverse()];
         var model = new PlotModel { Title = "Ratio and its 95% interval, bound = 1", Background = OxyColors.White };
-        model.Axes.Add(new LogarithmicAxis { Position = AxisPosition.Bottom, Minimum = Least });
+        model.Axes.Add(new LogarithmicAxis { Position = AxisPosition.Bottom, Minimum = MinFraction });
         var names = new CategoryAxis { Position = AxisPosition.Left };
         names.Labels.AddRange(rows.Select(row => row.Name));
         model.Axes.Add(names);
@@ -42,5 +44,5 @@ internal static class RatioPlot
         return series;
     }
 
-    private static double OfBound(double ratio, RatioResult row) => Math.Max(Least, ratio / row.Bound!.Value);
+    private static double OfBound(double ratio, RatioResult row) => Math.Max(MinFraction, ratio / row.Bound!.Value);
 }

@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace CretoAkka.Benchmarks.Ratios;
 
-/// <summary>The table on the terminal, and <c>ratios.json</c> and <c>ratios.svg</c>.</summary>
+/// <summary>Formats the table for the terminal, and writes <c>ratios.json</c> and <c>ratios.svg</c>.</summary>
 internal static class RatioReport
 {
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { WriteIndented = true };
@@ -16,8 +16,8 @@ internal static class RatioReport
         Number(result.Ratio),
         $"[{Number(result.Low)}, {Number(result.High)}]",
         result.Bound is { } bound ? "<= " + Number(bound) : "-",
-        Figure(result.Ours, result.Unit),
-        Figure(result.Theirs, result.Unit),
+        Custom(result.Ours, result.Unit),
+        Custom(result.Theirs, result.Unit),
         Bytes(result, result.OursBytes),
         Bytes(result, result.TheirsBytes),
         $"{Verdict(result)}{result.What}, against {result.Against}");
@@ -35,7 +35,7 @@ internal static class RatioReport
 
     private static string Verdict(RatioResult result) => result switch
     {
-        { Problem: { } problem } => $"WORTHLESS ({problem}): ",
+        { Problem: { } problem } => $"INVALID ({problem}): ",
         { Reached: false } => "MISSED: ",
         _ => "",
     };
@@ -45,10 +45,10 @@ internal static class RatioReport
 
     private static string Number(double value) => value.ToString("0.0####", CultureInfo.InvariantCulture);
 
-    private static string Figure(double value, string unit) =>
+    private static string Custom(double value, string unit) =>
         string.Create(CultureInfo.InvariantCulture, $"{value:0.0} {unit}");
 
-    // Rounds run in other processes, and have rows of their own for their bytes.
+    // Quorum rounds run in other processes, so their allocations are reported in separate rows.
     private static string Bytes(RatioResult result, double value) =>
         result.Name.StartsWith("round/", StringComparison.Ordinal) ? "-" : value.ToString("0 B", CultureInfo.InvariantCulture);
 }

@@ -1,10 +1,10 @@
 namespace CretoAkka.Benchmarks.Ratios;
 
-/// <summary>How a <see cref="Comparison"/> came out, an operation.</summary>
+/// <summary>The result of a <see cref="Comparison"/>. All values are per operation.</summary>
 internal sealed record RatioResult
 {
-    // The smallest object has 24 bytes: a fraction of one an operation is what other threads allocate meanwhile.
-    private const double NoObject = 2;
+    // The smallest object has 24 bytes, so a few bytes per operation can only come from other threads.
+    private const double ByteTolerance = 2;
 
     public required string Name { get; init; }
 
@@ -12,7 +12,7 @@ internal sealed record RatioResult
 
     public required string Against { get; init; }
 
-    /// <summary>Ours to theirs: the median over rounds.</summary>
+    /// <summary>The median, over all rounds, of our value divided by theirs.</summary>
     public required double Ratio { get; init; }
 
     public required double Low { get; init; }
@@ -21,7 +21,7 @@ internal sealed record RatioResult
 
     public required double? Bound { get; init; }
 
-    /// <summary>What <see cref="Ours"/> and <see cref="Theirs"/> are in.</summary>
+    /// <summary>The unit of <see cref="Ours"/> and <see cref="Theirs"/>.</summary>
     public required string Unit { get; init; }
 
     public required double Ours { get; init; }
@@ -36,14 +36,17 @@ internal sealed record RatioResult
 
     public required int Rounds { get; init; }
 
-    /// <summary>What makes the figures worthless; null: nothing.</summary>
+    /// <summary>The wrong result that makes the measurement invalid, or null if there was none.</summary>
     public required string? Problem { get; init; }
 
-    /// <summary>Whether ratio and bytes are within their bounds, the interval granted; null without bounds.</summary>
+    /// <summary>
+    /// Whether the allocations and the lower end of the ratio's interval are within their bounds. Null if the row has
+    /// no bounds.
+    /// </summary>
     public bool? Reached => Bound is null && BytesBound is null
         ? null
-        : Problem is null && !(Low > Bound) && !(OursBytes > BytesBound + NoObject);
+        : Problem is null && !(Low > Bound) && !(OursBytes > BytesBound + ByteTolerance);
 
-    /// <summary>Whether a bound is missed, or the figures are worthless.</summary>
+    /// <summary>Returns whether a bound was missed or the measurement is invalid.</summary>
     public bool IsMissed() => Problem is not null || Reached == false;
 }

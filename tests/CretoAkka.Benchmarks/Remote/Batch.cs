@@ -4,19 +4,19 @@ using Akka.Serialization;
 namespace CretoAkka.Benchmarks.Remote;
 
 /// <summary>
-/// Serialized messages that share one message of Akka.Remote. <see cref="Packer"/> and <see cref="Unpacker"/> do only
-/// what is needed to be able to repeat a lost message: write it, keep it, and have it acknowledged. They have no
-/// circuit, queue, window, numbers or timers.
+/// Serialized messages that share one Akka.Remote message. <see cref="Packer"/> and <see cref="Unpacker"/> do the
+/// minimum that retransmission needs: they serialize each message, keep it, and acknowledge it. They have no circuit,
+/// queue limits, window, sequence numbers or timers.
 /// </summary>
 internal sealed record Batch(IReadOnlyList<byte[]> Messages)
 {
-    // The same numbers as in a session over a fast link.
-    private const int MostMessages = 128;
-    private const int MostBytes = 76 * 1024;
-    private const int AckAfterBytes = 2 * MostBytes;
+    // These limits match those of a session on a fast link.
+    private const int MaxMessages = 128;
+    private const int MaxBytes = 76 * 1024;
+    private const int AckAfterBytes = 2 * MaxBytes;
     private const int AckEvery = 32;
 
-    /// <summary>Packs what it is told in one run of its mailbox, and keeps it until it is acknowledged.</summary>
+    /// <summary>Packs the messages in its mailbox into batches, and keeps them until they are acknowledged.</summary>
     internal sealed class Packer(IActorRef unpacker) : UntypedActor
     {
         private readonly Serialization _serialization = Context.System.Serialization;
@@ -46,9 +46,9 @@ internal sealed record Batch(IReadOnlyList<byte[]> Messages)
         private List<byte[]> Pack()
         {
             List<byte[]> packed = [];
-            for (var bytes = 0; packed.Count < MostMessages && _waiting.TryPeek(out var next); packed.Add(next))
+            for (var bytes = 0; packed.Count < MaxMessages && _waiting.TryPeek(out var next); packed.Add(next))
             {
-                if (bytes > 0 && bytes + next.Length > MostBytes)
+                if (bytes > 0 && bytes + next.Length > MaxBytes)
                     break;
                 bytes += next.Length;
                 _unacknowledged.Enqueue(_waiting.Dequeue());
@@ -57,7 +57,7 @@ internal sealed record Batch(IReadOnlyList<byte[]> Messages)
         }
     }
 
-    /// <summary>Hands each message to a target, and acknowledges as seldom as a session.</summary>
+    /// <summary>Delivers each message to a target, and acknowledges as rarely as a session does.</summary>
     internal sealed class Unpacker(IActorRef target) : UntypedActor
     {
         private readonly Serialization _serialization = Context.System.Serialization;

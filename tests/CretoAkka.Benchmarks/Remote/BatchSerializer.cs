@@ -4,7 +4,7 @@ using Akka.Serialization;
 
 namespace CretoAkka.Benchmarks.Remote;
 
-/// <summary>Writes and reads a <see cref="Batch"/>: a length before each message, and one copy on either side.</summary>
+/// <summary>Serializes a <see cref="Batch"/> as length-prefixed messages. Each side copies the bytes once.</summary>
 internal sealed class BatchSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     public override int Identifier => 90_002;

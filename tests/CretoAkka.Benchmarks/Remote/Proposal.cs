@@ -1,12 +1,12 @@
 namespace CretoAkka.Benchmarks.Remote;
 
-/// <summary>A message of five fields. Immutable.</summary>
+/// <summary>An immutable message with five fields.</summary>
 internal sealed record Proposal(long View, long Number, int Sender, string Lane, byte[] Data)
 {
-    // What the other fields take on the wire, about.
+    // The approximate serialized size of the fields other than Data.
     private const int Rest = 20;
 
-    /// <summary>One of about so many bytes.</summary>
+    /// <summary>Creates a proposal of about the given serialized size.</summary>
     public static Proposal Of(int bytes)
     {
         var data = new byte[bytes - Rest];

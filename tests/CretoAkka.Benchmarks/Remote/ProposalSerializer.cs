@@ -5,7 +5,7 @@ using Google.Protobuf;
 
 namespace CretoAkka.Benchmarks.Remote;
 
-/// <summary>Writes and reads a <see cref="Proposal"/>, for both sides of a comparison alike.</summary>
+/// <summary>Serializes a <see cref="Proposal"/> with Protobuf. Both sides of a comparison can use it.</summary>
 internal sealed class ProposalSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     public const int Number = 90_001;
@@ -31,7 +31,7 @@ internal sealed class ProposalSerializer(ExtendedActorSystem system) : Serialize
     public override object FromBinary(byte[] bytes, string manifest)
     {
         if (manifest != ProposalManifest)
-            throw new SerializationException($"'{manifest}' is no message of a benchmark; expected {ProposalManifest}.");
+            throw new SerializationException($"'{manifest}' is not a benchmark message; expected {ProposalManifest}.");
         var wire = ProposalWire.Parser.ParseFrom(bytes);
         return new Proposal(wire.View, wire.Number, wire.Sender, wire.Lane, wire.Data.ToByteArray());
     }

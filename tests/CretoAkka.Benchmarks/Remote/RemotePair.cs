@@ -4,7 +4,7 @@ using CretoAkka.Benchmarks.Cases;
 
 namespace CretoAkka.Benchmarks.Remote;
 
-/// <summary>Two actor systems that reach each other through sockets, and an actor of the second that counts.</summary>
+/// <summary>Two actor systems that are connected by sockets. An actor on the receiver counts its messages.</summary>
 internal sealed class RemotePair : IAsyncDisposable
 {
     public const string Quiet =
@@ -32,7 +32,7 @@ internal sealed class RemotePair : IAsyncDisposable
     private readonly ActorSystem _receiver;
     private readonly List<SocketConnection> _sockets = [];
 
-    private RemotePair(bool isSerialized, Arrivals arrivals, Config? defaults = null)
+    private RemotePair(bool isSerialized, ArrivalCounter arrivals, Config? defaults = null)
     {
         var config = ConfigurationFactory.ParseString(isSerialized ? Quiet + "\n" + Serializer : Quiet)
             .WithFallback(defaults ?? Config.Empty);
@@ -42,28 +42,30 @@ internal sealed class RemotePair : IAsyncDisposable
         Circuits = PeerCircuits.Get(_sender);
     }
 
-    /// <summary>What has arrived.</summary>
-    public Arrivals Arrivals { get; }
+    /// <summary>Counts the messages that the receiver gets.</summary>
+    public ArrivalCounter Arrivals { get; }
 
-    /// <summary>The sender's circuits. Their only peer is the actor that counts.</summary>
+    /// <summary>The sender's circuits. Their only peer is the counting actor.</summary>
     public PeerCircuits Circuits { get; }
 
     /// <summary>The only peer.</summary>
     public PeerId Peer { get; } = "receiver";
 
-    /// <summary>The actor that counts, as Akka.Remote alone reaches it.</summary>
+    /// <summary>A plain Akka.Remote reference to the counting actor.</summary>
     public IActorRef Target { get; private set; } = ActorRefs.Nobody;
 
-    /// <summary>A sender's actor that packs what it is told into batches for the one that counts.</summary>
+    /// <summary>An actor on the sender that sends its messages to the counting actor in batches.</summary>
     public IActorRef Packer { get; private set; } = ActorRefs.Nobody;
 
-    /// <summary>Starts both, and waits until they have found each other.</summary>
-    /// <param name="isSerialized">Whether proposals have a serializer of their own, or Akka's default.</param>
-    /// <param name="ahead">Messages that may be on their way at once, twice.</param>
+    /// <summary>Starts both systems, and waits until they are connected.</summary>
+    /// <param name="isSerialized">
+    /// True to use <see cref="ProposalSerializer"/>, false to use Akka's default serializer.
+    /// </param>
+    /// <param name="ahead">The number of messages in a chunk. At most two chunks are in flight.</param>
     /// <param name="defaults">Further settings of both nodes.</param>
     public static async Task<RemotePair> Start(bool isSerialized, int ahead, Config? defaults = null)
     {
-        var pair = new RemotePair(isSerialized, new Arrivals(ahead), defaults);
+        var pair = new RemotePair(isSerialized, new ArrivalCounter(ahead), defaults);
         var counter = pair._receiver.ActorOf(pair.Arrivals.Receiver(), "counter");
         var address = ((ExtendedActorSystem)pair._receiver).Provider.DefaultAddress;
         var unpacker = pair._receiver.ActorOf(Props.Create(() => new Batch.Unpacker(counter)), "unpacker");
@@ -74,10 +76,10 @@ internal sealed class RemotePair : IAsyncDisposable
         return pair;
     }
 
-    /// <summary>Starts both, with a session over a socket of their own instead of Akka.Remote.</summary>
+    /// <summary>Starts both systems, with a session over their own socket instead of Akka.Remote.</summary>
     public static RemotePair StartWithSocket(int ahead)
     {
-        var pair = new RemotePair(isSerialized: true, new Arrivals(ahead));
+        var pair = new RemotePair(isSerialized: true, new ArrivalCounter(ahead));
         pair._receiver.ActorOf(pair.Arrivals.Receiver(), "counter");
         pair._sockets.AddRange(SocketConnection.Join(pair.Circuits, PeerCircuits.Get(pair._receiver), "/user/counter"));
         return pair;

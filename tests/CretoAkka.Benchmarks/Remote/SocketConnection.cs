@@ -4,10 +4,10 @@ using System.Threading.Channels;
 
 namespace CretoAkka.Benchmarks.Remote;
 
-/// <summary>One end of a TCP connection on loopback. Each frame follows its length.</summary>
+/// <summary>One end of a TCP connection on loopback. Frames are length-prefixed.</summary>
 internal sealed class SocketConnection : IPeerConnection, IDisposable
 {
-    private const int LargestFrame = 128_000;
+    private const int MaxFrameBytes = 128_000;
 
     private readonly NetworkStream _stream;
     private readonly Channel<ReadOnlyMemory<byte>> _frames = Channel.CreateUnbounded<ReadOnlyMemory<byte>>();
@@ -37,7 +37,7 @@ internal sealed class SocketConnection : IPeerConnection, IDisposable
 
     private async Task Write()
     {
-        var buffer = new byte[sizeof(int) + LargestFrame];
+        var buffer = new byte[sizeof(int) + MaxFrameBytes];
         await foreach (var frame in _frames.Reader.ReadAllAsync())
         {
             BitConverter.TryWriteBytes(buffer, frame.Length);
@@ -48,7 +48,7 @@ internal sealed class SocketConnection : IPeerConnection, IDisposable
 
     private async Task Read(PeerCircuits circuits, PeerId peer)
     {
-        var buffer = new byte[LargestFrame];
+        var buffer = new byte[MaxFrameBytes];
         while (true)
         {
             await _stream.ReadExactlyAsync(buffer.AsMemory(0, sizeof(int)));

@@ -6,10 +6,10 @@ using CretoAkka.Configuration;
 
 namespace CretoAkka.Benchmarks.Rounds;
 
-/// <summary>The nodes of one shape. They reach each other through Akka.Remote and sockets.</summary>
-internal sealed class RoundGroup(RoundShape shape, RoundCarrier carrier) : IAsyncDisposable
+/// <summary>The nodes that run one kind of round. They are connected by Akka.Remote over real sockets.</summary>
+internal sealed class RoundGroup(RoundShape shape, RoundSide side) : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
     // The acknowledgements that follow the last round belong to its cost.
     private static readonly TimeSpan LastAcks = TimeSpan.FromMilliseconds(60);
@@ -20,12 +20,12 @@ internal sealed class RoundGroup(RoundShape shape, RoundCarrier carrier) : IAsyn
 
     public RoundShape Shape => shape;
 
-    private bool HasCircuits => carrier is RoundCarrier.Circuits or RoundCarrier.CircuitsOnSockets;
+    private bool HasCircuits => side is RoundSide.Circuits or RoundSide.CircuitsOnSockets;
 
     public async Task Start()
     {
-        var serializer = carrier == RoundCarrier.DefaultSerializer ? "" : RemotePair.Serializer;
-        var transport = carrier is RoundCarrier.CircuitsOnSockets or RoundCarrier.TellOnSockets ? RemotePair.Sockets : "";
+        var serializer = side == RoundSide.DefaultSerializer ? "" : RemotePair.Serializer;
+        var transport = side is RoundSide.CircuitsOnSockets or RoundSide.TellOnSockets ? RemotePair.Sockets : "";
         var hocon = string.Join('\n', RemotePair.Quiet, serializer, transport, FrameCounter.Hocon);
         var config = HasCircuits
             ? CretoConfiguration.Reference.WithText(hocon, "round").ToConfig()
@@ -40,7 +40,7 @@ internal sealed class RoundGroup(RoundShape shape, RoundCarrier carrier) : IAsyn
         for (var node = 0; node < shape.Nodes; node++)
         {
             var peers = await Task.WhenAll(PeersOf(node).Select(peer => Reach(node, peer)));
-            await _replicas[node].Ask(new RoundReplica.Join(shape, peers, IsTimed: node == 0), Patience);
+            await _replicas[node].Ask(new RoundReplica.Join(shape, peers, IsTimed: node == 0), Timeout);
             _asked = node == 0 ? peers[0] : _asked;
         }
     }
@@ -50,12 +50,12 @@ internal sealed class RoundGroup(RoundShape shape, RoundCarrier carrier) : IAsyn
     {
         var (cpu, bytes, frames) = (Environment.CpuUsage.TotalTime, GC.GetTotalAllocatedBytes(precise: true), FrameCounter.Frames);
         var senders = shape.Pattern == RoundPattern.AllToAll ? shape.Nodes : 1;
-        var turn = new RoundTurn(length, senders);
-        await (shape.Pattern == RoundPattern.Ask ? Ask(turn) : Tell(turn, senders));
+        var run = new RoundRun(length, senders);
+        await (shape.Pattern == RoundPattern.Ask ? Ask(run) : Tell(run, senders));
         await Task.Delay(LastAcks);
-        double rounds = turn.Durations.Count;
+        double rounds = run.Durations.Count;
         return new(
-            Spread.Of(turn.Durations.Select(duration => duration.TotalMicroseconds)).Median,
+            MedianInterval.Of(run.Durations.Select(duration => duration.TotalMicroseconds)).Median,
             (Environment.CpuUsage.TotalTime - cpu).TotalMicroseconds / rounds,
             (GC.GetTotalAllocatedBytes(precise: true) - bytes) / rounds,
             (FrameCounter.Frames - frames) / rounds);
@@ -68,22 +68,22 @@ internal sealed class RoundGroup(RoundShape shape, RoundCarrier carrier) : IAsyn
         await Task.WhenAll(_systems.Select(system => system.Terminate()));
     }
 
-    private async Task Ask(RoundTurn turn)
+    private async Task Ask(RoundRun run)
     {
-        for (var round = 0; !turn.IsOver; round++)
+        for (var round = 0; !run.IsOver; round++)
         {
-            turn.BeginRound();
-            await _asked.Ask<Proposal>(RoundReplica.Request(round), Patience);
-            turn.EndRound();
+            run.BeginRound();
+            await _asked.Ask<Proposal>(RoundReplica.Request(round), Timeout);
+            run.EndRound();
             await Task.Delay(shape.Pause);
         }
     }
 
-    private Task Tell(RoundTurn turn, int senders)
+    private Task Tell(RoundRun run, int senders)
     {
         foreach (var replica in _replicas.Take(senders))
-            replica.Tell(turn);
-        return turn.Ended.WaitAsync(Patience);
+            replica.Tell(run);
+        return run.Ended.WaitAsync(Timeout);
     }
 
     private IEnumerable<int> PeersOf(int node) => node == 0 || shape.Pattern == RoundPattern.AllToAll
@@ -93,7 +93,7 @@ internal sealed class RoundGroup(RoundShape shape, RoundCarrier carrier) : IAsyn
     private async Task<IActorRef> Reach(int node, int peer)
     {
         var path = _replicas[peer].Path.ToStringWithAddress(((ExtendedActorSystem)_systems[peer]).Provider.DefaultAddress);
-        var remote = await _systems[node].ActorSelection(path).ResolveOne(Patience);
+        var remote = await _systems[node].ActorSelection(path).ResolveOne(Timeout);
         if (!HasCircuits)
             return remote;
         var circuits = PeerCircuits.Get(_systems[node]);

@@ -3,7 +3,7 @@ using CretoAkka.Benchmarks.Remote;
 
 namespace CretoAkka.Benchmarks.Rounds;
 
-/// <summary>One node's part in the rounds. It is the same actor with and without circuits.</summary>
+/// <summary>The actor that runs the rounds on one node. It is the same with and without circuits.</summary>
 internal sealed class RoundReplica : UntypedActor
 {
     private const string RequestLane = "request";
@@ -13,7 +13,7 @@ internal sealed class RoundReplica : UntypedActor
 
     private readonly Dictionary<long, int> _votes = [];
     private Join _group = null!;
-    private RoundTurn _turn = null!;
+    private RoundRun _run = null!;
     private long _round;
     private bool _isRunning;
 
@@ -35,8 +35,8 @@ internal sealed class RoundReplica : UntypedActor
                 _group = group;
                 Sender.Tell(Akka.Done.Instance);
                 break;
-            case RoundTurn turn:
-                (_turn, _isRunning) = (turn, true);
+            case RoundRun run:
+                (_run, _isRunning) = (run, true);
                 Begin();
                 Proceed();
                 break;
@@ -58,12 +58,12 @@ internal sealed class RoundReplica : UntypedActor
         Proceed();
     }
 
-    // The last round waits for all votes, so that no work of this turn is left for the next.
+    // The last round waits for all votes, so that no messages are left for the next run.
     private void Proceed()
     {
         while (_isRunning && _votes.GetValueOrDefault(_round) is var votes && votes >= _group.Shape.Quorum)
         {
-            if (_turn.HasRoundAfter(_round, _group.IsTimed))
+            if (_run.HasRoundAfter(_round, _group.IsTimed))
                 Begin();
             else if (votes < _group.Peers.Length)
                 return;
@@ -71,11 +71,11 @@ internal sealed class RoundReplica : UntypedActor
             {
                 _isRunning = false;
                 _votes.Clear();
-                _turn.Leave();
+                _run.Finish();
             }
         }
     }
 
-    /// <summary>Introduces the other replicas. The rounds of one replica are timed.</summary>
+    /// <summary>Gives a replica its peers. Only one replica of the group is timed.</summary>
     internal sealed record Join(RoundShape Shape, IActorRef[] Peers, bool IsTimed);
 }

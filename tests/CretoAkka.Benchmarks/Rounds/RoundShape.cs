@@ -1,10 +1,10 @@
 namespace CretoAkka.Benchmarks.Rounds;
 
 /// <summary>Who sends to whom in a quorum round.</summary>
-/// <param name="Name">The beginning of the names of its rows.</param>
-/// <param name="What">The round, in words.</param>
+/// <param name="Name">The prefix of the names of its rows.</param>
+/// <param name="What">A description of the round.</param>
 /// <param name="Nodes">The number of nodes, each an actor system.</param>
-/// <param name="Pattern">How the nodes talk.</param>
+/// <param name="Pattern">Which nodes send, and which reply.</param>
 internal sealed record RoundShape(string Name, string What, int Nodes, RoundPattern Pattern)
 {
     public static readonly RoundShape[] All =
@@ -19,10 +19,12 @@ internal sealed record RoundShape(string Name, string What, int Nodes, RoundPatt
     /// <summary>The measured time and CPU of circuits on sockets, relative to Tell on DotNetty. Null: no bound.</summary>
     public double? Baseline { get; init; }
 
-    /// <summary>How long the nodes rest after each round.</summary>
+    /// <summary>The pause after each round.</summary>
     public TimeSpan Pause { get; init; }
 
-    /// <summary>The number of other nodes that a node must hear from: with itself, 2 f + 1 of 3 f + 1.</summary>
+    /// <summary>
+    /// The number of votes that a node needs from others. With its own vote, it has 2 f + 1 of 3 f + 1.
+    /// </summary>
     public int Quorum => 2 * ((Nodes - 1) / 3);
 }
 
@@ -38,8 +40,8 @@ internal enum RoundPattern
     AllToAll,
 }
 
-/// <summary>How the messages of a round travel.</summary>
-internal enum RoundCarrier
+/// <summary>How the messages of a round are sent.</summary>
+internal enum RoundSide
 {
     /// <summary>Through circuits, with a serializer of their own.</summary>
     Circuits,

@@ -11,7 +11,7 @@ using CretoAkka.Replicas.Signing;
 namespace CretoAkka.Benchmarks.Throughput;
 
 /// <summary>
-/// Clients that sign a request each, take it for answered once f + 1 replicas have signed the same, and ask again.
+/// Simulates clients. Each client signs a request, waits for f + 1 matching signed replies, and sends its next request.
 /// </summary>
 internal sealed class Clients : ReceiveActor
 {
@@ -22,7 +22,7 @@ internal sealed class Clients : ReceiveActor
     private readonly Dictionary<string, (ISigner Signer, long Timestamp)> _clients = [];
     private readonly byte[] _value = new byte[ValueBytes];
 
-    public Clients(Signatures keys, ReplicaGroup group, IActorRef primary, int count, Tally tally)
+    public Clients(Signatures keys, ReplicaGroup group, IActorRef primary, int count, AwaitableCounter completed)
     {
         _primary = primary;
         _replies = new(group, keys, count * 2);
@@ -38,12 +38,15 @@ internal sealed class Clients : ReceiveActor
             if (!SignedMessage.TryDecode(frame.Bytes, out var message, out _)
                 || _replies.Offer(message).Use != ReplyUse.Completed)
                 return;
-            tally.Add();
+            completed.Add();
             Ask(((Reply)message.Message).Client);
         });
     }
 
-    /// <summary>What they are called. Nobody's home: replies go to whoever carries messages.</summary>
+    /// <summary>
+    /// Returns the names of the clients. They belong to no replica, so replies go to them through
+    /// <see cref="LocalLinks"/>.
+    /// </summary>
     public static IEnumerable<string> NamesOf(int count) => Enumerable.Range(0, count)
         .Select(number => string.Create(CultureInfo.InvariantCulture, $"{ClientNames.Outside}/{number}"));
 
@@ -56,6 +59,6 @@ internal sealed class Clients : ReceiveActor
         _primary.Tell(new ProtocolFrame(SignedMessage.Sign(request, signer).Encoded.Span.ToArray()));
     }
 
-    /// <summary>All ask for the first time.</summary>
+    /// <summary>Makes every client send its first request.</summary>
     internal sealed record Begin;
 }

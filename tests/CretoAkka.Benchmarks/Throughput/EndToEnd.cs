@@ -6,12 +6,12 @@ using CretoAkka.Replicas.Processes;
 
 namespace CretoAkka.Benchmarks.Throughput;
 
-/// <summary>The same replicas as four processes, with circuits, sessions, Akka.Remote and HTTP, under the load tool.</summary>
+/// <summary>Runs four replica processes, with circuits, Akka.Remote and HTTP, under the load tool.</summary>
 internal sealed class EndToEnd : IAsyncDisposable
 {
     private const int Size = 4;
 
-    // Until then the replicas' methods are compiled, which costs them more than the operations do.
+    // During this time, JIT compilation costs the replicas more than the operations do.
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(30);
 
     private static readonly string Node = Path.Combine(AppContext.BaseDirectory, "CretoAkka.Node.dll");
@@ -22,15 +22,15 @@ internal sealed class EndToEnd : IAsyncDisposable
     private string[] _urls = [];
 
     /// <summary>Starts four replicas, warms them up and measures.</summary>
-    public static async Task<EndToEndMeasured> Measure(int clients, TimeSpan length)
+    public static async Task<EndToEndResult> Measure(int clients, TimeSpan length)
     {
         await using var group = new EndToEnd();
         await group.StartAsync();
         var cold = await group.LoadAsync(clients, length);
         await group.LoadAsync(clients, WarmUp);
-        var (processor, places) = (group.Processor, await group.ExecutedAsync());
+        var (processor, batches) = (group.Processor, await group.ExecutedAsync());
         var warm = await group.LoadAsync(clients, length);
-        return new(cold, warm, group.Processor - processor, await group.ExecutedAsync() - places);
+        return new(cold, warm, group.Processor - processor, await group.ExecutedAsync() - batches);
     }
 
     public async ValueTask DisposeAsync()
@@ -61,20 +61,20 @@ internal sealed class EndToEnd : IAsyncDisposable
         _replicas.AddRange(files.Names.Select(name =>
             Start("replica", "--config", Path.Combine(_folder.FullName, $"{name}.conf"))));
         foreach (var replica in _replicas)
-            await replica.StandardOutput.ReadLineAsync(); // It says where it is once it is there.
+            await replica.StandardOutput.ReadLineAsync(); // A replica prints its URL when it is ready.
         _urls = [.. Enumerable.Range(first + Size, Size)
             .Select(port => string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{port}"))];
     }
 
-    // What the load tool says in its last line.
+    // Runs the load tool, and returns the summary on its last line.
     private async Task<JsonElement> LoadAsync(int clients, TimeSpan length)
     {
         using var load = Start([
             "load", .. _urls.SelectMany(url => new[] { "--url", url }), "--keys", Path.Combine(_folder.FullName, "keys"),
             "--clients", clients.ToString(CultureInfo.InvariantCulture), "--duration",
             string.Create(CultureInfo.InvariantCulture, $"{length.TotalSeconds:0}s")]);
-        var said = await load.StandardOutput.ReadToEndAsync();
-        return JsonDocument.Parse(said.Split('\n', StringSplitOptions.RemoveEmptyEntries)[^1]).RootElement;
+        var output = await load.StandardOutput.ReadToEndAsync();
+        return JsonDocument.Parse(output.Split('\n', StringSplitOptions.RemoveEmptyEntries)[^1]).RootElement;
     }
 
     private async Task<long> ExecutedAsync()

@@ -9,13 +9,13 @@ using CretoAkka.Replicas.Storage;
 namespace CretoAkka.Benchmarks.Throughput;
 
 /// <summary>
-/// Four replicas of the node in this process: its actor, its disk, its keys. No network, no circuits, no HTTP.
+/// Four replicas in this process, with their real actors, disks and keys, but without a network, circuits or HTTP.
 /// </summary>
 internal sealed class LocalGroup : IAsyncDisposable
 {
     private const int Size = 4;
 
-    // Nobody is to be given up only because the machine is busy.
+    // Long enough that a busy machine causes no view change.
     private static readonly TimeSpan ViewTimeout = TimeSpan.FromMinutes(1);
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("creto-throughput-");
@@ -24,7 +24,7 @@ internal sealed class LocalGroup : IAsyncDisposable
     private readonly List<DurableReplica> _disks = [];
     private readonly List<LocalLinks> _links = [];
     private readonly List<IActorRef> _replicas = [];
-    private readonly Tally _tally = new();
+    private readonly AwaitableCounter _completed = new();
     private readonly IActorRef _clients;
 
     public LocalGroup(int clients)
@@ -38,32 +38,32 @@ internal sealed class LocalGroup : IAsyncDisposable
             _replicas.Add(Start(name, group));
         var primary = _replicas[0];
         _clients = _system.ActorOf(
-            Props.Create(() => new Clients(Keys, group, primary, clients, _tally)), "clients");
+            Props.Create(() => new Clients(Keys, group, primary, clients, _completed)), "clients");
         for (var i = 0; i < Size; i++)
             _links[i].Join(names.Zip(_replicas).Where(other => other.First != names[i]), _clients);
     }
 
     public Signatures Keys { get; }
 
-    /// <summary>Operations that clients were answered.</summary>
-    public long Answered => _tally.Count;
+    /// <summary>The number of completed operations.</summary>
+    public long Completed => _completed.Count;
 
-    /// <summary>Ends once clients were answered so many more.</summary>
-    public Task MoreAsync(int operations) => _tally.ReachAsync(_tally.Count + operations);
+    /// <summary>Completes after the given number of further operations.</summary>
+    public Task MoreAsync(int operations) => _completed.ReachAsync(_completed.Count + operations);
 
-    /// <summary>Messages between replicas.</summary>
+    /// <summary>The number of messages sent between replicas.</summary>
     public long Sent => _links.Sum(links => links.Sent);
 
     public void Begin() => _clients.Tell(new Clients.Begin());
 
-    /// <summary>Places that the first replica has executed: of each a batch.</summary>
+    /// <summary>Returns the number of batches that the first replica has executed.</summary>
     public async Task<long> ExecutedAsync()
     {
         var status = await _replicas[0].Ask<ReplicaProtocol.ReplicaStatus>(
             ReplicaProtocol.GetStatus.Instance, TimeSpan.FromSeconds(30));
         return status.View == 0
             ? status.Executed
-            : throw new InvalidOperationException("the primary was given up: this measures nothing");
+            : throw new InvalidOperationException("A view change made the measurement invalid.");
     }
 
     public async ValueTask DisposeAsync()

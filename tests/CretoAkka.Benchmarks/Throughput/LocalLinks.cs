@@ -4,17 +4,17 @@ using CretoAkka.Replicas.Actors;
 
 namespace CretoAkka.Benchmarks.Throughput;
 
-/// <summary>Brings a replica's messages to the others in this process, as the bytes that would go over a wire.</summary>
+/// <summary>Delivers a replica's serialized messages to the other replicas in this process.</summary>
 internal sealed class LocalLinks : IPeerLinks
 {
     private Dictionary<string, IActorRef> _replicas = [];
     private IActorRef _clients = ActorRefs.Nobody;
     private long _sent;
 
-    /// <summary>Messages to other replicas so far.</summary>
+    /// <summary>The number of messages sent to other replicas.</summary>
     public long Sent => Interlocked.Read(ref _sent);
 
-    /// <summary>Tells who is where; before anybody begins.</summary>
+    /// <summary>Sets the recipients. Call it before any replica sends.</summary>
     public void Join(IEnumerable<(string Name, IActorRef Replica)> others, IActorRef clients) =>
         (_replicas, _clients) = (others.ToDictionary(o => o.Name, o => o.Replica), clients);
 

@@ -4,29 +4,29 @@ using CretoAkka.Replicas.Signing;
 
 namespace CretoAkka.Benchmarks.Throughput;
 
-/// <summary>Everybody's keys, and how many signatures were made and checked with them. Thread-safe.</summary>
+/// <summary>Holds all keys, and counts the signatures that are created and verified with them. Thread-safe.</summary>
 internal sealed class Signatures(Keyring keys) : IVerifier
 {
     private static readonly TimeSpan Trial = TimeSpan.FromSeconds(1);
 
-    private long _made;
-    private long _checked;
+    private long _created;
+    private long _verified;
 
-    /// <summary>How many so far.</summary>
-    public (long Made, long Checked) Count => (Interlocked.Read(ref _made), Interlocked.Read(ref _checked));
+    /// <summary>The numbers of signatures created and verified so far.</summary>
+    public (long Created, long Verified) Count => (Interlocked.Read(ref _created), Interlocked.Read(ref _verified));
 
-    /// <summary>Signs as somebody, and counts it.</summary>
-    public ISigner SignerOf(string id) => new Counted(this, keys.SignerOf(id));
+    /// <summary>Returns a signer whose signatures are counted.</summary>
+    public ISigner SignerOf(string id) => new CountingSigner(this, keys.SignerOf(id));
 
     /// <inheritdoc/>
     public bool Verify(string signer, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature)
     {
-        Interlocked.Increment(ref _checked);
+        Interlocked.Increment(ref _verified);
         return keys.Verify(signer, message, signature);
     }
 
-    /// <summary>What one costs in processor time while every processor makes or checks them.</summary>
-    public static (TimeSpan Make, TimeSpan Check) Measure()
+    /// <summary>Measures the CPU time to create and to verify one signature while all cores do the same.</summary>
+    public static (TimeSpan Sign, TimeSpan Verify) Measure()
     {
         const string id = "node-1";
         using var keys = new Keyring([id]);
@@ -48,13 +48,13 @@ internal sealed class Signatures(Keyring keys) : IVerifier
         return (Environment.CpuUsage.TotalTime - before) / count;
     }
 
-    private sealed class Counted(Signatures all, ISigner signer) : ISigner
+    private sealed class CountingSigner(Signatures all, ISigner signer) : ISigner
     {
         public string Id => signer.Id;
 
         public byte[] Sign(ReadOnlySpan<byte> message)
         {
-            Interlocked.Increment(ref all._made);
+            Interlocked.Increment(ref all._created);
             return signer.Sign(message);
         }
     }

@@ -40,9 +40,9 @@ internal static class ThroughputCommand
     private static async Task Run(int operations, int clients, bool processes)
     {
         var before = Signatures.Measure();
-        var measured = await Measured.Of(clients, operations);
+        var measured = await InProcessResult.Of(clients, operations);
         var after = Signatures.Measure();
-        ThroughputReport.Write(measured, ((before.Make + after.Make) / 2, (before.Check + after.Check) / 2), clients);
+        ThroughputReport.Write(measured, ((before.Sign + after.Sign) / 2, (before.Verify + after.Verify) / 2), clients);
         if (!processes)
             return;
         ThroughputReport.Write(await EndToEnd.Measure(ProcessClients, ProcessLoad), ProcessClients);

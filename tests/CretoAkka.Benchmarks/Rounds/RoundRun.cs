@@ -2,10 +2,10 @@ using System.Diagnostics;
 
 namespace CretoAkka.Benchmarks.Rounds;
 
-/// <summary>Times the rounds of one turn, and makes all replicas stop after the same round. Thread-safe.</summary>
-/// <param name="length">How long new rounds begin.</param>
+/// <summary>Times the rounds of one run, and makes all replicas stop after the same round. Thread-safe.</summary>
+/// <param name="length">The time after which no new round begins.</param>
 /// <param name="replicas">The number of replicas that begin rounds.</param>
-internal sealed class RoundTurn(TimeSpan length, int replicas)
+internal sealed class RoundRun(TimeSpan length, int replicas)
 {
     private readonly Lock _lock = new();
     private readonly Stopwatch _watch = Stopwatch.StartNew();
@@ -16,12 +16,12 @@ internal sealed class RoundTurn(TimeSpan length, int replicas)
     private long _timed;
     private int _running = replicas;
 
-    /// <summary>Completes when all replicas have left.</summary>
+    /// <summary>Completes when all replicas have finished.</summary>
     public Task Ended => _ended.Task;
 
     public bool IsOver => _watch.Elapsed >= length;
 
-    /// <summary>The durations of the rounds. Read them after the turn.</summary>
+    /// <summary>The durations of the rounds. Read them after the run has ended.</summary>
     public IReadOnlyList<TimeSpan> Durations => _durations;
 
     public void BeginRound() => _roundBegan = _watch.Elapsed;
@@ -45,7 +45,7 @@ internal sealed class RoundTurn(TimeSpan length, int replicas)
         }
     }
 
-    public void Leave()
+    public void Finish()
     {
         if (Interlocked.Decrement(ref _running) == 0)
             _ended.SetResult();

@@ -1,23 +1,23 @@
 namespace CretoAkka.Benchmarks;
 
-/// <summary>Counts what happens on any thread, and tells one who waits. Thread-safe; one waits at a time.</summary>
-internal sealed class Tally
+/// <summary>A thread-safe counter. One caller at a time can wait for it to reach a value.</summary>
+internal sealed class AwaitableCounter
 {
     private TaskCompletionSource _reached = new();
     private long _count;
     private long _awaited = long.MaxValue;
 
-    /// <summary>How many so far.</summary>
+    /// <summary>The current value.</summary>
     public long Count => Interlocked.Read(ref _count);
 
-    /// <summary>One more.</summary>
+    /// <summary>Adds one.</summary>
     public void Add()
     {
         if (Interlocked.Increment(ref _count) == Interlocked.Read(ref _awaited))
             _reached.TrySetResult();
     }
 
-    /// <summary>Ends once there are so many.</summary>
+    /// <summary>Completes when the counter has reached <paramref name="count"/>.</summary>
     public Task ReachAsync(long count)
     {
         _reached = new(TaskCreationOptions.RunContinuationsAsynchronously);
