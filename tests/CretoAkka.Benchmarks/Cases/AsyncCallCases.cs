@@ -24,6 +24,7 @@ internal sealed class AsyncCallCases(MeasuredNode node)
             OnOneThread("Polly breaker + timeout", times => PollyCalls(times, default)), 0.068)
         {
             Bare = bare,
+            Bound = Comparison.Cheaper,
             BytesBound = Operations.TokenBytes,
             Check = CheckCounts,
         };
@@ -33,6 +34,7 @@ internal sealed class AsyncCallCases(MeasuredNode node)
             OnOneThread("Polly breaker + timeout", times => PollyCalls(times, _caller.Token)), 0.1)
         {
             Bare = bare,
+            Bound = Comparison.Cheaper,
             Check = CheckCounts,
         };
         yield return new Comparison(

@@ -33,6 +33,7 @@ internal sealed class CallCases(MeasuredNode node)
         var naive = Workload.Sync("a lock and a count", Naive);
         yield return new Comparison("call/polly", What, ours, Polly, 0.21)
         {
+            Bound = Comparison.Cheaper,
             BytesBound = Operations.TokenBytes,
             Check = CheckCountsAndTimeout,
         };

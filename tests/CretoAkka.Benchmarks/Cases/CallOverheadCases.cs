@@ -61,8 +61,6 @@ internal sealed class CallOverheadCases
             Check = CheckCounts,
         };
 
-        // The fractions above depend on the machine's speed, so they have no bounds. This row and the group "call"
-        // have.
         yield return new Comparison(
             "call-share/failure-to-success", "a call that fails", Workload.Sync("a failure", Fail), Workload.Sync("a success", Succeed), 2.9);
     }
@@ -76,7 +74,7 @@ internal sealed class CallOverheadCases
         yield return Row("contention/many-peers", each, locks, 1.9);
         yield return Row("contention/one-to-many", one, each, 1.0);
 
-        Comparison Row(string name, Workload ours, Workload theirs, double baseline) => new(name, ours.Name, ours, theirs, baseline)
+        Comparison Row(string name, Workload ours, Workload theirs, double recorded) => new(name, ours.Name, ours, theirs, recorded)
         {
             Times = ManyCalls,
             IsWarmedUp = true,

@@ -28,12 +28,13 @@ internal static class IdleCases
         yield return Row("idle/growth", "CPU time of 2,000 idle peers, relative to twice that of 1,000", twice, many, 1.4) with
         {
             Bare = few,
+            Bound = 1.75,
             Ratio = static (twice, once) => twice / (2 * once),
         };
     }
 
-    private static Comparison Row(string name, string what, Workload ours, Workload theirs, double? baseline) =>
-        new(name, what, ours, theirs, baseline)
+    private static Comparison Row(string name, string what, Workload ours, Workload theirs, double? recorded) =>
+        new(name, what, ours, theirs, recorded)
         {
             Times = 1,
             IsWarmedUp = true,

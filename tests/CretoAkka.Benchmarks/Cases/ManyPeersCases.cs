@@ -28,6 +28,7 @@ internal sealed class ManyPeersCases : IAsyncDisposable
             "many-peers/calls-1k", "calls of ten peers among 1,000",
             Workload.Sync("among 1,000", times => Call(_many, times)), few, 1.0)
         {
+            Bound = Comparison.HardlyGrows,
             Check = CheckCounts,
         };
         yield return new Comparison(
@@ -35,6 +36,7 @@ internal sealed class ManyPeersCases : IAsyncDisposable
             Workload.Sync("among 100,000", times => Call(_huge, times)),
             few, 0.99)
         {
+            Bound = Comparison.HardlyGrows,
             Check = CheckCounts,
         };
         yield return new Comparison(
@@ -49,6 +51,7 @@ internal sealed class ManyPeersCases : IAsyncDisposable
             "many-peers/churn-growth", "the same, a peer among 100,000", Workload.Custom("100,000 peers", AddAndRemove),
             Workload.Custom("10,000 peers", async _ => await AddAndRemove(Huge / 10)), 1.1)
         {
+            Bound = Comparison.HardlyGrows,
             Times = Huge,
             MaxRounds = SlowRounds,
         };

@@ -10,12 +10,15 @@ namespace CretoAkka.Benchmarks.Cases;
 internal static class MemoryCases
 {
     private const int Peers = 5_000;
-    private const int PeersByDefault = 1_000;
+    private const int FewerPeers = 1_000;
     private const int Samples = 100;
     private const int MaxPolls = 1_000;
     private const int SlowRounds = 9;
-    private const double Kilobyte = 1_024;
-    private const double TargetKilobytes = 3.2;
+
+    // Sizes do not depend on the processor, so a row fails if it exceeds its recorded size by this factor.
+    private const double Tolerance = 1.25;
+
+    private static readonly Workload Target = Workload.Constant("3.2 KB, without an actor", 3.2 * 1_024);
 
     // The sixth core metric is the latency, which is always exported.
     private static readonly HashSet<string> CoreMetrics =
@@ -28,48 +31,27 @@ internal static class MemoryCases
     private static readonly WeakReference PreviousSystem = new(null);
     private static readonly HashSet<string> EveryMetric = [.. PeerCatalogue.All.Select(metric => metric.Name)];
 
-    public static IEnumerable<Comparison> All()
-    {
-        var target = Workload.Constant("3.2 KB, without an actor", TargetKilobytes * Kilobyte);
-        yield return new Comparison(
-            "memory/peer", "memory of a peer", Workload.Custom("a peer", times => PerPeer(times, None)), target, 1.9)
-        {
-            Times = Peers,
-            Unit = "B",
-            MaxRounds = SlowRounds,
-        };
-        yield return new Comparison(
-            "memory/six-metrics", "with the six core metrics, scraped",
-            Workload.Custom("a peer", times => PerPeer(times, CoreMetrics)), target,
-            3.4)
-        {
-            Times = Peers,
-            Unit = "B",
-            MaxRounds = SlowRounds,
-        };
-        yield return new Comparison(
-            "memory/all-metrics", "with all metrics, scraped",
-            Workload.Custom("a peer", times => PerPeer(times, EveryMetric)), target, 9.8)
-        {
-            Times = Peers,
-            Unit = "B",
-            MaxRounds = SlowRounds,
-        };
-    }
+    public static IEnumerable<Comparison> All() =>
+    [
+        Row("memory/peer", "a peer that only gets calls", Peers, peers => PerPeer(peers, None), 1.9),
+        Row("memory/six-metrics", "with the six core metrics, scraped", Peers, peers => PerPeer(peers, CoreMetrics), 3.4),
+        Row("memory/all-metrics", "with all metrics, scraped", Peers, peers => PerPeer(peers, EveryMetric), 9.8),
+    ];
 
     /// <summary>Measures 1,000 peers with the default export, in which only some peers have all metrics.</summary>
-    public static IEnumerable<Comparison> ByDefault()
-    {
-        var target = Workload.Constant("3.2 KB, without an actor", TargetKilobytes * Kilobyte);
-        yield return new Comparison(
-            "scrape/memory", "with the default export of 1,000 peers, scraped",
-            Workload.Custom("a peer", times => PerPeer(times, selected: null)), target, 3.7)
+    public static IEnumerable<Comparison> ByDefault() =>
+    [
+        Row("scrape/memory", "with the default export, scraped", FewerPeers, peers => PerPeer(peers, selected: null), 3.7),
+    ];
+
+    private static Comparison Row(string name, string what, int peers, Func<int, Task<double>> measure, double recorded) =>
+        new(name, what, Workload.Custom("a peer", measure), Target, recorded)
         {
-            Times = PeersByDefault,
+            Bound = recorded * Tolerance,
+            Times = peers,
             Unit = "B",
             MaxRounds = SlowRounds,
         };
-    }
 
     // If no metrics are given, the settings select them.
     private static async Task<double> PerPeer(int peers, HashSet<string>? selected)

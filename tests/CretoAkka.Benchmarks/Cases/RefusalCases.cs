@@ -21,16 +21,23 @@ internal sealed class RefusalCases
     {
         var result = Workload.Sync("PeerCircuits.TryExecuteAsync", ReturnsRefusal);
         var thrown = Workload.Sync("Polly's exception", PollyThrows);
-        yield return new Comparison(
-            "refusal/result", "refusal as a result", result, thrown, 0.0072) { BytesBound = 0 };
+        yield return new Comparison("refusal/result", "refusal as a result", result, thrown, 0.0072)
+        {
+            Bound = Comparison.Cheaper,
+            BytesBound = 0,
+        };
         yield return new Comparison(
             "refusal/polly-outcome", "refusal as a result",
             result, Workload.Sync("Polly's ExecuteOutcomeAsync", PollyOutcome), 0.18)
         {
+            Bound = Comparison.Cheaper,
             BytesBound = 0,
         };
         yield return new Comparison(
-            "refusal/exception", "refusal as an exception", Workload.Sync("ours", Throws), thrown, 0.6);
+            "refusal/exception", "refusal as an exception", Workload.Sync("ours", Throws), thrown, 0.6)
+        {
+            Bound = Comparison.Cheaper,
+        };
     }
 
     private void ReturnsRefusal(int times)

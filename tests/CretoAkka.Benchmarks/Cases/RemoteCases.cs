@@ -36,8 +36,12 @@ internal sealed class RemoteCases : IAsyncDisposable
         var session = Session(message);
         return
         [
-            new("remote/100b-default", What, session, TellWithDefaultSerializer(message), 0.063) { Check = CheckAllDelivered },
-            new("remote/100b", What, session, TellWithSameSerializer(message), 0.35),
+            new("remote/100b-default", What, session, TellWithDefaultSerializer(message), 0.063)
+            {
+                Bound = Comparison.Cheaper,
+                Check = CheckAllDelivered,
+            },
+            new("remote/100b", What, session, TellWithSameSerializer(message), 0.35) { Bound = Comparison.Cheaper },
         ];
     }
 
@@ -48,7 +52,11 @@ internal sealed class RemoteCases : IAsyncDisposable
         var (session, bare, batches) = (Session(message), TellWithSameSerializer(message), Batches(message));
         return
         [
-            new("remote/1kb-default", What, session, TellWithDefaultSerializer(message), 0.13) { Check = CheckAllDelivered },
+            new("remote/1kb-default", What, session, TellWithDefaultSerializer(message), 0.13)
+            {
+                Bound = Comparison.Cheaper,
+                Check = CheckAllDelivered,
+            },
             new("remote/1kb", What, session, bare, 0.67),
             new("remote/1kb-batches", What, session, batches, 1.2),
             new("remote/1kb-socket", "1 KB through a session over a socket", OverSocket(message, Ahead), bare, 0.42),

@@ -37,12 +37,12 @@ internal sealed class RoundCases : IAsyncDisposable
         {
             yield return Row("", circuits, tell);
             yield return Row("-default", circuits, byDefault);
-            yield return Row("-sockets", circuitsOnSockets, tell, figure is "time" or "cpu" ? shape.Baseline : null);
+            yield return Row("-sockets", circuitsOnSockets, tell, figure is "time" or "cpu" ? shape.Recorded : null);
             yield return Row("-tell-sockets", tellOnSockets, tell);
             yield return Row("-both-sockets", circuitsOnSockets, tellOnSockets);
 
-            Comparison Row(string suffix, Side ours, Side theirs, double? baseline = null) =>
-                new($"round/{shape.Name}-{figure}{suffix}", $"{shape.What}, {ours.Name}", ours.Custom(of), theirs.Custom(of), baseline)
+            Comparison Row(string suffix, Side ours, Side theirs, double? recorded = null) =>
+                new($"round/{shape.Name}-{figure}{suffix}", $"{shape.What}, {ours.Name}", ours.Custom(of), theirs.Custom(of), recorded)
                 {
                     Unit = unit,
                     Times = 1,

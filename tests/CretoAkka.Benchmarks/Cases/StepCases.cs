@@ -15,10 +15,14 @@ internal sealed class StepCases(Workload polly)
             "step/unchanged", "Step, an outcome that changes nothing",
             Workload.Sync("Circuit.Step", Unchanged), polly, 0.0076)
         {
+            Bound = Comparison.Cheaper,
             BytesBound = 0,
         };
         yield return new Comparison(
-            "step/transition", "Step, a transition", Workload.Sync("Circuit.Step", Transition), polly, 0.11);
+            "step/transition", "Step, a transition", Workload.Sync("Circuit.Step", Transition), polly, 0.11)
+        {
+            Bound = Comparison.Cheaper,
+        };
     }
 
     private void Unchanged(int times)

@@ -30,6 +30,7 @@ internal sealed class WindowCases
             "latency-window/p99", "window of 100, record and read P99", Workload.Sync("LatencyWindow", RecordAndRead),
             Workload.Sync("sorting a copy", SortACopy), 0.048)
         {
+            Bound = Comparison.Cheaper,
             BytesBound = 0,
             Check = CheckSamePercentile,
         };

@@ -5,14 +5,22 @@ namespace CretoAkka.Benchmarks.Ratios;
 /// <param name="What">A description of the workload.</param>
 /// <param name="Ours">The workload that uses the library.</param>
 /// <param name="Theirs">The alternative.</param>
-/// <param name="Baseline">The ratio that was recorded for a release, or null if the row has no bound.</param>
-internal sealed record Comparison(string Name, string What, Workload Ours, Workload Theirs, double? Baseline)
+/// <param name="Recorded">
+/// The ratio of an earlier release, or null. It is only printed, because timings differ between processors.
+/// </param>
+internal sealed record Comparison(string Name, string What, Workload Ours, Workload Theirs, double? Recorded)
 {
-    // Wide enough for the noise between runs, so that only a regression fails.
-    private const double Tolerance = 1.25;
+    /// <summary>The bound for the claim that the library is cheaper than the alternative.</summary>
+    public const double Cheaper = 1;
 
-    /// <summary>The highest ratio that is not a regression, or null if there is no bound.</summary>
-    public double? Bound => Baseline * Tolerance;
+    /// <summary>The bound for the claim that a cost hardly grows, although the load grows at least tenfold.</summary>
+    public const double HardlyGrows = 2;
+
+    /// <summary>
+    /// The highest ratio that passes, or null for no limit. Set it only for a size, or for a claim that holds on any
+    /// processor.
+    /// </summary>
+    public double? Bound { get; init; }
 
     /// <summary>
     /// The operation without a breaker. If it is set, its cost is subtracted from both sides before they are compared.

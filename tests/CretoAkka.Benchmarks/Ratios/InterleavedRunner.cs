@@ -62,6 +62,7 @@ internal sealed class InterleavedRunner(int rounds)
             Ratio = ratio.Median,
             Low = ratio.Low,
             High = ratio.High,
+            Recorded = comparison.Recorded,
             Bound = comparison.Bound,
             Unit = comparison.Unit,
             Ours = MedianInterval.Of(ours).Median,

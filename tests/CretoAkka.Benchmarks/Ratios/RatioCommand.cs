@@ -4,7 +4,8 @@ using CretoAkka.Benchmarks.Cases;
 namespace CretoAkka.Benchmarks.Ratios;
 
 /// <summary>
-/// <c>ratios [--out DIR] [--only NAME] [--rounds N]</c>. Status 1: a bound is missed beyond the interval.
+/// <c>ratios [--out DIR] [--only NAME] [--rounds N]</c>. Exits with 1 if a row misses a bound or has a wrong result.
+/// Recorded ratios do not affect the status.
 /// </summary>
 internal static class RatioCommand
 {

@@ -9,12 +9,13 @@ internal static class RatioReport
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { WriteIndented = true };
 
     public static string Heading =>
-        Row("", "ratio", "[95% interval]", "bound", "ours", "theirs", "bytes", "theirs", "");
+        Row("", "ratio", "[95% interval]", "recorded", "bound", "ours", "theirs", "bytes", "theirs", "");
 
     public static string Line(RatioResult result) => Row(
         result.Name,
         Number(result.Ratio),
         $"[{Number(result.Low)}, {Number(result.High)}]",
+        result.Recorded is { } recorded ? Number(recorded) : "-",
         result.Bound is { } bound ? "<= " + Number(bound) : "-",
         Custom(result.Ours, result.Unit),
         Custom(result.Theirs, result.Unit),
@@ -41,7 +42,7 @@ internal static class RatioReport
     };
 
     private static string Row(params string[] cells) => string.Format(
-        CultureInfo.InvariantCulture, "{0,-30} {1,8} {2,-18} {3,-10} {4,14} {5,14} {6,7} {7,7}  {8}", cells);
+        CultureInfo.InvariantCulture, "{0,-46} {1,8} {2,-20} {3,8} {4,-10} {5,14} {6,14} {7,7} {8,7}  {9}", cells);
 
     private static string Number(double value) => value.ToString("0.0####", CultureInfo.InvariantCulture);
 

@@ -19,6 +19,8 @@ internal sealed record RatioResult
 
     public required double High { get; init; }
 
+    public required double? Recorded { get; init; }
+
     public required double? Bound { get; init; }
 
     /// <summary>The unit of <see cref="Ours"/> and <see cref="Theirs"/>.</summary>

@@ -10,14 +10,14 @@ internal sealed record RoundShape(string Name, string What, int Nodes, RoundPatt
     public static readonly RoundShape[] All =
     [
         new("ask", "one Ask at a time", 2, RoundPattern.Ask),
-        new("leader-4", "one leader, 4 nodes", 4, RoundPattern.Leader) { Baseline = 0.83 },
-        new("leader-16", "one leader, 16 nodes", 16, RoundPattern.Leader) { Baseline = 1.0 },
-        new("all-16", "all to all, 16 nodes", 16, RoundPattern.AllToAll) { Baseline = 1.3 },
+        new("leader-4", "one leader, 4 nodes", 4, RoundPattern.Leader) { Recorded = 0.83 },
+        new("leader-16", "one leader, 16 nodes", 16, RoundPattern.Leader) { Recorded = 1.0 },
+        new("all-16", "all to all, 16 nodes", 16, RoundPattern.AllToAll) { Recorded = 1.3 },
         new("paced", "five requests a second", 2, RoundPattern.Ask) { Pause = TimeSpan.FromMilliseconds(200) },
     ];
 
-    /// <summary>The measured time and CPU of circuits on sockets, relative to Tell on DotNetty. Null: no bound.</summary>
-    public double? Baseline { get; init; }
+    /// <summary>The recorded time and CPU of circuits on sockets, relative to Tell on DotNetty.</summary>
+    public double? Recorded { get; init; }
 
     /// <summary>The pause after each round.</summary>
     public TimeSpan Pause { get; init; }
