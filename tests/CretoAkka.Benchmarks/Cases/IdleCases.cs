@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text;
 using Akka.Actor;
 using CretoAkka.Benchmarks.Ratios;
 using CretoAkka.Configuration;
@@ -86,59 +84,6 @@ internal static class IdleCases
             }
             else if (message is "ping")
                 Sender.Tell("pong");
-        }
-    }
-
-    /// <summary>Two nodes in one process. Each node appears to the other as many different peers.</summary>
-    private sealed class NodePair : IAsyncDisposable
-    {
-        private readonly ActorSystem _a = Node("a");
-        private readonly ActorSystem _b = Node("b");
-
-        public async Task Connect(int peers)
-        {
-            var (a, b) = (PeerCircuits.Get(_a), PeerCircuits.Get(_b));
-            foreach (var system in new[] { _a, _b })
-                system.ActorOf(new ArrivalCounter(1).Receiver(), "target");
-            for (var i = 1; i <= peers; i++)
-            {
-                a.Connect(Name("b", i), "/user/target", new RenamingConnection(b, Name("a", 0), Name("a", i)));
-                b.Connect(Name("a", i), "/user/target", new RenamingConnection(a, Name("b", 0), Name("b", i)));
-            }
-            for (var i = 1; i <= peers; i++)
-            {
-                while (!a.GetMessages(Name("b", i)).IsEstablished || !b.GetMessages(Name("a", i)).IsEstablished)
-                    await Task.Delay(10);
-            }
-        }
-
-        public async ValueTask DisposeAsync()
-        {
-            await _a.Terminate();
-            await _b.Terminate();
-        }
-
-        private static ActorSystem Node(string name) => MeasuredNode.QuietSystem(name, new PeerCircuitsSetup
-        {
-            Settings = CretoSettings.Reference with { Node = Name(name, 0), MaxPeers = 4 * Many },
-        });
-
-        private static string Name(string node, int number) =>
-            string.Create(CultureInfo.InvariantCulture, $"{node}-node-{number:00000}");
-    }
-
-    /// <summary>Delivers a node's frames under the name of one of the peers that the node simulates.</summary>
-    private sealed class RenamingConnection(PeerCircuits to, string from, string peer) : IPeerConnection
-    {
-        private readonly byte[] _from = Encoding.UTF8.GetBytes(from);
-        private readonly byte[] _peer = Encoding.UTF8.GetBytes(peer);
-
-        public void Send(ReadOnlyMemory<byte> frame)
-        {
-            var copy = frame.ToArray();
-            if (copy.AsSpan().IndexOf(_from) is >= 0 and var at)
-                _peer.CopyTo(copy.AsSpan(at));
-            to.Receive(peer, copy);
         }
     }
 }

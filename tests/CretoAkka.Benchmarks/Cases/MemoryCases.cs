@@ -5,7 +5,8 @@ using CretoAkka.Prometheus;
 namespace CretoAkka.Benchmarks.Cases;
 
 /// <summary>
-/// Measures the memory of an idle peer with a closed circuit, including its actor and 100 latency samples.
+/// Measures the memory of a peer with a closed circuit, including its actor, after 100 calls or 100 messages in each
+/// direction.
 /// </summary>
 internal static class MemoryCases
 {
@@ -36,6 +37,7 @@ internal static class MemoryCases
         Row("memory/peer", "a peer that only gets calls", Peers, peers => PerPeer(peers, None), 1.9),
         Row("memory/six-metrics", "with the six core metrics, scraped", Peers, peers => PerPeer(peers, CoreMetrics), 3.4),
         Row("memory/all-metrics", "with all metrics, scraped", Peers, peers => PerPeer(peers, EveryMetric), 9.8),
+        Row("memory/session", "a peer with a session, without metrics", FewerPeers, PerSession, 6.6),
     ];
 
     /// <summary>Measures 1,000 peers with the default export, in which only some peers have all metrics.</summary>
@@ -75,6 +77,20 @@ internal static class MemoryCases
         var after = GC.GetTotalMemory(forceFullCollection: true);
         GC.KeepAlive(node);
         return (double)(after - before) / peers;
+    }
+
+    private static async Task<double> PerSession(int peers)
+    {
+        await CollectPreviousSystem();
+        await using var nodes = new NodePair();
+        PreviousSystem.Target = nodes.System;
+
+        var before = GC.GetTotalMemory(forceFullCollection: true);
+        await nodes.Connect(peers);
+        for (var i = 0; i < Samples; i++)
+            await nodes.SendToAll(peers);
+        var after = GC.GetTotalMemory(forceFullCollection: true);
+        return (double)(after - before) / (2 * peers);
     }
 
     // The previous actor system stays reachable for a while, from the code that terminated it and from a thread's last
