@@ -1,5 +1,6 @@
 using CretoAkka.Benchmarks.Ratios;
 using CretoAkka.Benchmarks.Rounds;
+using static CretoAkka.Benchmarks.Rounds.RoundSide;
 
 namespace CretoAkka.Benchmarks.Cases;
 
@@ -14,8 +15,25 @@ internal sealed class RoundCases : IAsyncDisposable
         ("frames", "", cost => cost.Frames),
     ];
 
-    private readonly Dictionary<RoundSide, RoundProcess> _processes =
-        Enum.GetValues<RoundSide>().ToDictionary(side => side, side => new RoundProcess(side));
+    // A row's name ends with its suffix.
+    private static readonly (string Suffix, RoundSide Ours, RoundSide Theirs)[] Pairings =
+    [
+        ("", ThroughCircuits, Tell),
+        ("-default", ThroughCircuits, Tell | DefaultSerializer),
+        ("-sockets", ThroughCircuits | OnSockets, Tell),
+        ("-tell-sockets", Tell | OnSockets, Tell),
+        ("-both-sockets", ThroughCircuits | OnSockets, Tell | OnSockets),
+    ];
+
+    private static readonly (string Suffix, RoundSide Ours, RoundSide Theirs)[] RecordPairings =
+    [
+        ("-records", ThroughCircuits | DefaultSerializer, Tell | DefaultSerializer),
+        ("-records-sockets", ThroughCircuits | OnSockets | DefaultSerializer, Tell | DefaultSerializer),
+        ("-records-tell-sockets", Tell | OnSockets | DefaultSerializer, Tell | DefaultSerializer),
+        ("-records-both-sockets", ThroughCircuits | OnSockets | DefaultSerializer, Tell | OnSockets | DefaultSerializer),
+    ];
+
+    private readonly Dictionary<RoundSide, RoundProcess> _processes = [];
 
     public IEnumerable<Comparison> All() => RoundShape.All.SelectMany(
         shape => Rows(shape).Select((row, index) => row with { SharesRounds = index > 0 }));
@@ -28,36 +46,39 @@ internal sealed class RoundCases : IAsyncDisposable
 
     private IEnumerable<Comparison> Rows(RoundShape shape)
     {
-        var circuits = new Side("circuits on DotNetty", _processes[RoundSide.Circuits], shape);
-        var circuitsOnSockets = new Side("circuits on sockets", _processes[RoundSide.CircuitsOnSockets], shape);
-        var tell = new Side("Tell on DotNetty", _processes[RoundSide.SameSerializer], shape);
-        var tellOnSockets = new Side("Tell on sockets", _processes[RoundSide.TellOnSockets], shape);
-        var byDefault = new Side("Tell with the default serializer", _processes[RoundSide.DefaultSerializer], shape);
-        foreach (var (figure, unit, of) in Figures)
-        {
-            yield return Row("", circuits, tell);
-            yield return Row("-default", circuits, byDefault);
-            yield return Row("-sockets", circuitsOnSockets, tell, figure is "time" or "cpu" ? shape.Recorded : null);
-            yield return Row("-tell-sockets", tellOnSockets, tell);
-            yield return Row("-both-sockets", circuitsOnSockets, tellOnSockets);
-
-            Comparison Row(string suffix, Side ours, Side theirs, double? recorded = null) =>
-                new($"round/{shape.Name}-{figure}{suffix}", $"{shape.What}, {ours.Name}", ours.Custom(of), theirs.Custom(of), recorded)
-                {
-                    Unit = unit,
-                    Times = 1,
-                };
-        }
+        var pairings = shape.ComparesRecords ? [.. Pairings, .. RecordPairings] : Pairings;
+        var sides = pairings.SelectMany(pairing => new[] { pairing.Ours, pairing.Theirs }).Distinct()
+            .ToDictionary(side => side, side => new Side(NameOf(side), ProcessOf(side), shape));
+        return
+            from figure in Figures
+            from pairing in pairings
+            let isTiming = figure.Name is "time" or "cpu"
+            select new Comparison(
+                $"round/{shape.Name}-{figure.Name}{pairing.Suffix}",
+                $"{shape.What}, {NameOf(pairing.Ours)}",
+                sides[pairing.Ours].Measure(figure.Of),
+                sides[pairing.Theirs].Measure(figure.Of),
+                isTiming && pairing.Suffix == "-sockets" ? shape.Recorded : null)
+            {
+                Bound = isTiming && pairing.Suffix == "-records" ? shape.RecordsBound : null,
+                Unit = figure.Unit,
+                Times = 1,
+            };
     }
+
+    private RoundProcess ProcessOf(RoundSide side) =>
+        _processes.TryGetValue(side, out var process) ? process : _processes[side] = new(side);
+
+    private static string NameOf(RoundSide side) =>
+        (side.HasFlag(ThroughCircuits) ? "circuits" : "Tell") + (side.HasFlag(OnSockets) ? " on sockets" : " on DotNetty")
+        + (side.HasFlag(DefaultSerializer) ? " with the default serializer" : "");
 
     // One run yields all figures. The first figure that is requested starts the run, and the others reuse its result.
     private sealed class Side(string name, RoundProcess process, RoundShape shape)
     {
         private readonly List<RoundCost> _runs = [];
 
-        public string Name => name;
-
-        public Workload Custom(Func<RoundCost, double> of)
+        public Workload Measure(Func<RoundCost, double> of)
         {
             var next = 0;
             return Workload.Custom(name, async _ =>

@@ -20,12 +20,12 @@ internal sealed class RoundGroup(RoundShape shape, RoundSide side) : IAsyncDispo
 
     public RoundShape Shape => shape;
 
-    private bool HasCircuits => side is RoundSide.Circuits or RoundSide.CircuitsOnSockets;
+    private bool HasCircuits => side.HasFlag(RoundSide.ThroughCircuits);
 
     public async Task Start()
     {
-        var serializer = side == RoundSide.DefaultSerializer ? "" : RemotePair.Serializer;
-        var transport = side is RoundSide.CircuitsOnSockets or RoundSide.TellOnSockets ? RemotePair.Sockets : "";
+        var serializer = side.HasFlag(RoundSide.DefaultSerializer) ? "" : RemotePair.Serializer;
+        var transport = side.HasFlag(RoundSide.OnSockets) ? RemotePair.Sockets : "";
         var hocon = string.Join('\n', RemotePair.Quiet, serializer, transport, FrameCounter.Hocon);
         var config = HasCircuits
             ? CretoConfiguration.Reference.WithText(hocon, "round").ToConfig()

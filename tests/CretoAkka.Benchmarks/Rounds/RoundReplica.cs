@@ -14,7 +14,8 @@ internal sealed class RoundReplica : UntypedActor
     private readonly Dictionary<long, int> _votes = [];
     private Join _group = null!;
     private RoundRun _run = null!;
-    private long _round;
+    private long _begun;
+    private long _decided;
     private bool _isRunning;
 
     public static Props Props() => Akka.Actor.Props.Create<RoundReplica>();
@@ -37,7 +38,8 @@ internal sealed class RoundReplica : UntypedActor
                 break;
             case RoundRun run:
                 (_run, _isRunning) = (run, true);
-                Begin();
+                for (var i = 0; i < _group.Shape.InFlight; i++)
+                    Begin();
                 Proceed();
                 break;
         }
@@ -45,9 +47,11 @@ internal sealed class RoundReplica : UntypedActor
 
     private void Begin()
     {
-        var message = Request(++_round);
+        var message = Request(++_begun);
         if (_group.Shape.Pattern == RoundPattern.AllToAll)
             message = message with { Lane = VoteLane };
+        if (_group.IsTimed)
+            _run.BeginRound();
         foreach (var peer in _group.Peers)
             peer.Tell(message);
     }
@@ -55,24 +59,28 @@ internal sealed class RoundReplica : UntypedActor
     private void Count(long round)
     {
         _votes[round] = _votes.GetValueOrDefault(round) + 1;
-        Proceed();
+        if (_isRunning)
+            Proceed();
     }
 
-    // The last round waits for all votes, so that no messages are left for the next run.
+    // Each peer's votes arrive in order, so the rounds reach their quorums in order too.
     private void Proceed()
     {
-        while (_isRunning && _votes.GetValueOrDefault(_round) is var votes && votes >= _group.Shape.Quorum)
+        while (_decided < _begun && _votes.GetValueOrDefault(_decided + 1) >= _group.Shape.Quorum)
         {
-            if (_run.HasRoundAfter(_round, _group.IsTimed))
+            _decided++;
+            if (_group.IsTimed)
+                _run.EndRound();
+            if (_run.Includes(_begun + 1))
                 Begin();
-            else if (votes < _group.Peers.Length)
-                return;
-            else
-            {
-                _isRunning = false;
-                _votes.Clear();
-                _run.Finish();
-            }
+        }
+
+        // The last round waits for all votes, so that no messages are left for the next run.
+        if (_decided == _begun && _votes.GetValueOrDefault(_begun) == _group.Peers.Length)
+        {
+            _isRunning = false;
+            _votes.Clear();
+            _run.Finish();
         }
     }
 

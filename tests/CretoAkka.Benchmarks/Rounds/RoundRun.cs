@@ -2,7 +2,10 @@ using System.Diagnostics;
 
 namespace CretoAkka.Benchmarks.Rounds;
 
-/// <summary>Times the rounds of one run, and makes all replicas stop after the same round. Thread-safe.</summary>
+/// <summary>
+/// Times the rounds of one run, and makes all replicas stop after the same round. All replicas may call it, but only
+/// one of them times its rounds.
+/// </summary>
 /// <param name="length">The time after which no new round begins.</param>
 /// <param name="replicas">The number of replicas that begin rounds.</param>
 internal sealed class RoundRun(TimeSpan length, int replicas)
@@ -10,10 +13,9 @@ internal sealed class RoundRun(TimeSpan length, int replicas)
     private readonly Lock _lock = new();
     private readonly Stopwatch _watch = Stopwatch.StartNew();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Queue<TimeSpan> _starts = [];
     private readonly List<TimeSpan> _durations = [];
-    private TimeSpan _roundBegan;
-    private long _highest;
-    private long _timed;
+    private long _lastRound;
     private int _running = replicas;
 
     /// <summary>Completes when all replicas have finished.</summary>
@@ -24,24 +26,19 @@ internal sealed class RoundRun(TimeSpan length, int replicas)
     /// <summary>The durations of the rounds. Read them after the run has ended.</summary>
     public IReadOnlyList<TimeSpan> Durations => _durations;
 
-    public void BeginRound() => _roundBegan = _watch.Elapsed;
+    public void BeginRound() => _starts.Enqueue(_watch.Elapsed);
 
-    public void EndRound() => _durations.Add(_watch.Elapsed - _roundBegan);
+    /// <summary>Ends the oldest round in flight.</summary>
+    public void EndRound() => _durations.Add(_watch.Elapsed - _starts.Dequeue());
 
-    /// <summary>Records that a replica has the quorum of a round, and returns whether it must begin another.</summary>
-    public bool HasRoundAfter(long round, bool isTimed)
+    /// <summary>Returns whether a round belongs to this run. The answer is the same for every replica.</summary>
+    public bool Includes(long round)
     {
         lock (_lock)
         {
-            if (isTimed && round > _timed)
-            {
-                _timed = round;
-                EndRound();
-                BeginRound();
-            }
             if (!IsOver)
-                _highest = Math.Max(_highest, round + 1);
-            return round < _highest;
+                _lastRound = Math.Max(_lastRound, round);
+            return round <= _lastRound;
         }
     }
 

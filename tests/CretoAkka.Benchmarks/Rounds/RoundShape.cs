@@ -1,3 +1,5 @@
+using CretoAkka.Benchmarks.Ratios;
+
 namespace CretoAkka.Benchmarks.Rounds;
 
 /// <summary>Who sends to whom in a quorum round.</summary>
@@ -7,14 +9,26 @@ namespace CretoAkka.Benchmarks.Rounds;
 /// <param name="Pattern">Which nodes send, and which reply.</param>
 internal sealed record RoundShape(string Name, string What, int Nodes, RoundPattern Pattern)
 {
+    // The shapes with records come last. Their extra processes would otherwise keep idle nodes during the later shapes.
     public static readonly RoundShape[] All =
     [
         new("ask", "one Ask at a time", 2, RoundPattern.Ask),
-        new("leader-4", "one leader, 4 nodes", 4, RoundPattern.Leader) { Recorded = 0.83 },
         new("leader-16", "one leader, 16 nodes", 16, RoundPattern.Leader) { Recorded = 1.0 },
         new("all-16", "all to all, 16 nodes", 16, RoundPattern.AllToAll) { Recorded = 1.3 },
         new("paced", "five requests a second", 2, RoundPattern.Ask) { Pause = TimeSpan.FromMilliseconds(200) },
+        FourNodes("leader-4", inFlight: 1) with { Recorded = 0.83 },
+        FourNodes("leader-4x8", inFlight: 8) with { RecordsBound = Comparison.Cheaper },
+        FourNodes("leader-4x64", inFlight: 64) with { RecordsBound = Comparison.Cheaper },
     ];
+
+    /// <summary>The number of rounds that a sender keeps in flight.</summary>
+    public int InFlight { get; init; } = 1;
+
+    /// <summary>Whether the shape also runs with plain records, for which each side uses its default serializer.</summary>
+    public bool ComparesRecords { get; init; }
+
+    /// <summary>The bound for the time and CPU of circuits with plain records, relative to Tell. Both use DotNetty.</summary>
+    public double? RecordsBound { get; init; }
 
     /// <summary>The recorded time and CPU of circuits on sockets, relative to Tell on DotNetty.</summary>
     public double? Recorded { get; init; }
@@ -26,6 +40,13 @@ internal sealed record RoundShape(string Name, string What, int Nodes, RoundPatt
     /// The number of votes that a node needs from others. With its own vote, it has 2 f + 1 of 3 f + 1.
     /// </summary>
     public int Quorum => 2 * ((Nodes - 1) / 3);
+
+    private static RoundShape FourNodes(string name, int inFlight) =>
+        new(name, $"one leader, 4 nodes, {inFlight} in flight", 4, RoundPattern.Leader)
+        {
+            InFlight = inFlight,
+            ComparesRecords = true,
+        };
 }
 
 internal enum RoundPattern
@@ -40,27 +61,8 @@ internal enum RoundPattern
     AllToAll,
 }
 
-/// <summary>How the messages of a round are sent.</summary>
-internal enum RoundSide
-{
-    /// <summary>Through circuits, with a serializer of their own.</summary>
-    Circuits,
-
-    /// <summary>By plain Tell, with the same serializer.</summary>
-    SameSerializer,
-
-    /// <summary>By plain Tell, with Akka's default serializer.</summary>
-    DefaultSerializer,
-
-    /// <summary>Through circuits, on the socket transport instead of DotNetty.</summary>
-    CircuitsOnSockets,
-
-    /// <summary>By plain Tell, with the same serializer, on the socket transport.</summary>
-    TellOnSockets,
-}
-
 /// <summary>The cost of one round, for all nodes together.</summary>
-/// <param name="Time">The median duration, in microseconds.</param>
+/// <param name="Time">The median time from the start of a round to its quorum, in microseconds.</param>
 /// <param name="Cpu">The mean processor time, in microseconds.</param>
 /// <param name="Bytes">The mean number of allocated bytes.</param>
 /// <param name="Frames">The mean number of Akka.Remote's frames.</param>
