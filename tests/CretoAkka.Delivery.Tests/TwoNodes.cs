@@ -28,8 +28,6 @@ public abstract class TwoNodes : IDisposable
         GC.SuppressFinalize(this);
     }
 
-    protected static TimeSpan Seconds(double seconds) => TimeSpan.FromSeconds(seconds);
-
     protected static byte[] Block(int bytes, int seed = 1)
     {
         var block = new byte[bytes];

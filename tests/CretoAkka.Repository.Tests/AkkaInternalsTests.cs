@@ -26,8 +26,8 @@ public sealed class AkkaInternalsTests
             .Where(type => type.CustomAttributes.Any(mark => mark.AttributeType.Name == "InternalApiAttribute"))
             .ToLookup(type => type.Name, type => $"using {type.Namespace};");
         var uses = (
-            from path in Repository.FilesIn("src", ".cs")
-            let text = Repository.Read(path)
+            from path in WorkingCopy.FilesIn("src", ".cs")
+            let text = WorkingCopy.Read(path)
             from name in CSharpSyntaxTree.ParseText(text).GetRoot().DescendantNodes().OfType<IdentifierNameSyntax>()
             where internals[name.Identifier.Text].Any(import => text.Contains(import, StringComparison.Ordinal))
             select (Path: path, Type: name.Identifier.Text)).Distinct().ToList();
@@ -42,7 +42,7 @@ public sealed class AkkaInternalsTests
     [Fact]
     public void Packages_accept_only_the_minor_version_of_Akka_that_is_tested()
     {
-        var packages = XDocument.Parse(Repository.Read("src/Directory.Packages.props"));
+        var packages = XDocument.Parse(WorkingCopy.Read("src/Directory.Packages.props"));
         var versions = packages.Descendants("PackageVersion").ToDictionary(
             package => (string)package.Attribute("Include")!, package => (string)package.Attribute("Version")!);
 

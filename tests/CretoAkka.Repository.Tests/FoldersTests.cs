@@ -72,7 +72,7 @@ public sealed class FoldersTests
     }
 
     private static IEnumerable<SourceFile> Library =>
-        Repository.FilesIn("src/CretoAkka", ".cs").Select(path => new SourceFile(path, Repository.Read(path)));
+        WorkingCopy.FilesIn("src/CretoAkka", ".cs").Select(path => new SourceFile(path, WorkingCopy.Read(path)));
 
     private static string Outermost(string type) => type.Split('+', '`', '&', '[')[0];
 

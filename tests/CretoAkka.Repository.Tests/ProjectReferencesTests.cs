@@ -16,6 +16,6 @@ public sealed class ProjectReferencesTests
         Assert.Contains("CretoAkka.Replicas", node.Projects);
     }
 
-    private static IEnumerable<ProjectFile> Projects() => Repository.FilesIn("src", ".csproj")
-        .Select(path => ProjectFile.Read(path, file => Repository.Has(file) ? Repository.Read(file) : null));
+    private static IEnumerable<ProjectFile> Projects() => WorkingCopy.FilesIn("src", ".csproj")
+        .Select(path => ProjectFile.Read(path, file => WorkingCopy.Has(file) ? WorkingCopy.Read(file) : null));
 }

@@ -10,7 +10,7 @@ public sealed class PublicApiTests
 
     public static TheoryData<string> Libraries => [.. Names];
 
-    private static IEnumerable<string> Names => Repository.FilesIn("src", ".csproj")
+    private static IEnumerable<string> Names => WorkingCopy.FilesIn("src", ".csproj")
         .Where(path => path.Count(c => c == '/') == 2)
         .Select(path => path.Split('/')[1])
         .Except(NotFrozen, StringComparer.Ordinal);
@@ -19,8 +19,8 @@ public sealed class PublicApiTests
     [MemberData(nameof(Libraries))]
     public void A_library_says_what_is_public_once_and_in_order(string library)
     {
-        var lines = Repository.Read($"src/{library}/PublicAPI.Shipped.txt").TrimEnd('\n').Split('\n');
-        var unshipped = Repository.Read($"src/{library}/PublicAPI.Unshipped.txt");
+        var lines = WorkingCopy.Read($"src/{library}/PublicAPI.Shipped.txt").TrimEnd('\n').Split('\n');
+        var unshipped = WorkingCopy.Read($"src/{library}/PublicAPI.Unshipped.txt");
 
         Assert.Equal(Header, lines[0]);
         Assert.True(lines.Length > 1 || unshipped.Trim() != Header, $"src/{library} names nothing that is public.");

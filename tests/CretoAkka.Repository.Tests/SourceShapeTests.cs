@@ -3,7 +3,7 @@ namespace CretoAkka.Repository.Tests;
 [Trait("Category", "Long")]
 public sealed class SourceShapeTests
 {
-    private static readonly IReadOnlyList<SourceFile> Sources = [.. Repository.Sources()];
+    private static readonly IReadOnlyList<SourceFile> Sources = [.. SourceFile.All()];
 
     [Fact]
     public void There_are_sources_to_measure()

@@ -11,7 +11,7 @@ internal static partial class Texts
 
     /// <summary>The hand-written texts: everything but pictures and fonts.</summary>
     public static IEnumerable<string> Files() =>
-        Repository.Files.Where(f => !Binary.Contains(Path.GetExtension(f), StringComparer.OrdinalIgnoreCase));
+        WorkingCopy.Files.Where(f => !Binary.Contains(Path.GetExtension(f), StringComparer.OrdinalIgnoreCase));
 
     /// <summary>Paths that exist on one machine only, each with the number of its line.</summary>
     public static IEnumerable<(int Line, string Path)> MachinePaths(string text) =>

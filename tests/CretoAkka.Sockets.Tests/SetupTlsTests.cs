@@ -1,7 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
 using Akka.Remote.Transport.DotNetty;
-using CretoAkka.Samples.Tests.Tls;
 
 namespace CretoAkka.Sockets.Tests;
 

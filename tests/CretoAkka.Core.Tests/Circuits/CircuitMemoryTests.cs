@@ -37,6 +37,4 @@ public class CircuitMemoryTests
         Assert.Null(closed.Step(CircuitInput.ForceOpen(), default, Policy).Next.Remember(default));
         Assert.Throws<ArgumentNullException>(() => Circuit.Restore(null!, default));
     }
-
-    private static TimeSpan Seconds(int seconds) => TimeSpan.FromSeconds(seconds);
 }

@@ -81,12 +81,11 @@ public class CircuitSpecTests(ITestOutputHelper output)
     [InlineData("semantics.md", false)]
     public void The_documents_show_the_graphs_of_the_specification(string page, bool automaticOnly)
     {
-        using var stream = GetType().Assembly.GetManifestResourceStream(page)!;
-        using var text = new StreamReader(stream);
+        var text = WorkingCopy.Read($"docs/{page}");
 
         Assert.Contains(
             "```mermaid\n" + CircuitGraph.Mermaid(SpecNumbers.Defaults, automaticOnly) + "```\n",
-            text.ReadToEnd().ReplaceLineEndings("\n"),
+            text,
             StringComparison.Ordinal);
     }
 

@@ -63,6 +63,4 @@ public class AdaptiveTimeoutTests
         AdaptiveTimeout.MedianOf(timeouts);
         Assert.Equal([Ms(3), Ms(1), Ms(2)], timeouts);
     }
-
-    private static TimeSpan Ms(int milliseconds) => TimeSpan.FromMilliseconds(milliseconds);
 }

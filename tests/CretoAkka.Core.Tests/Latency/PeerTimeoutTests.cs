@@ -216,6 +216,4 @@ public class PeerTimeoutTests
         for (var i = 0; i < times; i++)
             _peer.Record(latency);
     }
-
-    private static TimeSpan Ms(int milliseconds) => TimeSpan.FromMilliseconds(milliseconds);
 }

@@ -37,6 +37,4 @@ public sealed class TimeoutFloorTests
 
         Assert.Equal(Seconds(expected), floor.At(Seconds(second)));
     }
-
-    private static TimeSpan Seconds(double seconds) => TimeSpan.FromSeconds(seconds);
 }

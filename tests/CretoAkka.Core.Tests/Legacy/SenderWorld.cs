@@ -27,8 +27,6 @@ public abstract class SenderWorld
         long highest, long marker, NumberRange undeliverable, params NumberRange[] unreadable) =>
         Take(new Acknowledgement(Nonce, 1, marker, highest, [], [undeliverable]) { Unreadable = [.. unreadable] }, Ms(1));
 
-    protected static TimeSpan Ms(int milliseconds) => TimeSpan.FromMilliseconds(milliseconds);
-
     private AckResult<int> Take(Acknowledgement acknowledgement, TimeSpan now)
     {
         var result = Sender.Take(acknowledgement, now);

@@ -110,6 +110,4 @@ public class SessionDetectionProperties
 
     private static SessionWorld World(int threshold, int timeout, int seed = 1) =>
         new(SessionPolicy.Default with { MarkersPerTimeout = threshold }, Ms(timeout), seed);
-
-    private static TimeSpan Ms(int milliseconds) => TimeSpan.FromMilliseconds(milliseconds);
 }

@@ -253,8 +253,6 @@ public sealed class DelayedAckTests : OrderedLinkWorld
         Assert.EndsWith("0.16 frame [] from 3 with marker 2\n0.2 success after 0.04 s", Trace(), StringComparison.Ordinal);
     }
 
-    private static TimeSpan Ms(int milliseconds) => TimeSpan.FromMilliseconds(milliseconds);
-
     private void SendMarked()
     {
         StandStill(Ms(160));

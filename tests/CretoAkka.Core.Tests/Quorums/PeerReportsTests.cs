@@ -143,6 +143,4 @@ public class PeerReportsTests
         var next = reports.Under(BudgetOf.Members(4, epoch: 2));
         Assert.Empty(next.Take("n3", ["n1"], Until, Now).Failing);
     }
-
-    private static TimeSpan Seconds(double seconds) => TimeSpan.FromSeconds(seconds);
 }

@@ -114,6 +114,4 @@ public class PrimaryAdviceTests
         }
         Assert.Equal(members - 2 >= needed, advice.Stands(Seconds(1)));
     }
-
-    private static TimeSpan Seconds(double seconds) => TimeSpan.FromSeconds(seconds);
 }

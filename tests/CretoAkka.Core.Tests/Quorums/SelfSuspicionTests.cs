@@ -66,6 +66,4 @@ public class SelfSuspicionTests
 
     private static SelfSuspicion Look(MemberSigns[] others, double at) =>
         default(SelfSuspicion).Look(Rule, 1, others, Seconds(at), Window);
-
-    private static TimeSpan Seconds(double seconds) => TimeSpan.FromSeconds(seconds);
 }

@@ -95,6 +95,4 @@ public sealed class RoundTripMeterTests
         _meter.OnSettled(new(marker, MarkerOutcome.Success, Ms(latency)), Ms(at));
         return _meter.Value.TotalMilliseconds;
     }
-
-    private static TimeSpan Ms(int milliseconds) => TimeSpan.FromMilliseconds(milliseconds);
 }

@@ -3,7 +3,6 @@ using System.Diagnostics;
 using Akka.Actor;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
-using CretoAkka.Node.Tests;
 
 namespace CretoAkka.Delivery.Tests.Twins;
 

@@ -12,7 +12,7 @@ namespace CretoAkka.Delivery.Tests.Twins;
 internal abstract class Network(CretoConfiguration defaults, Layout layout)
 {
     /// <summary>How long a wait for the network may take. It only turns a hang into a failure.</summary>
-    protected static readonly TimeSpan Deadline = CretoAkka.Node.Tests.Await.Limit;
+    protected static readonly TimeSpan Deadline = Await.Limit;
 
     // A later system may get the port of an earlier one. With another name, it takes none of that system's messages.
     private readonly string _suffix = Guid.NewGuid().ToString("N")[..8];

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using CretoAkka.Configuration;
-using CretoAkka.Node.Tests;
 
 namespace CretoAkka.Delivery.Tests.Twins;
 

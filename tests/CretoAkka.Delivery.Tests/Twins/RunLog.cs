@@ -9,7 +9,7 @@ internal sealed class RunLog
 {
     // A round hangs if no expected event happens in this many periods in a row. With one long deadline instead, a pause
     // of the whole process would look like a hang.
-    private static readonly double MaxIdlePeriods = CretoAkka.Node.Tests.Await.Limit.TotalSeconds;
+    private static readonly double MaxIdlePeriods = Await.Limit.TotalSeconds;
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 

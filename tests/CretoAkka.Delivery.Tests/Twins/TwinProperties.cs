@@ -52,7 +52,7 @@ public sealed class TwinProperties(ITestOutputHelper output)
     [Fact]
     public void The_manual_lists_exactly_the_differences_that_the_test_allows()
     {
-        var rows = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "messages.md"))
+        var rows = File.ReadLines(WorkingCopy.PathOf("docs/messages.md"))
             .SkipWhile(line => line != Heading)
             .SkipWhile(line => !line.StartsWith('|'))
             .TakeWhile(line => line.StartsWith('|'));

@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using System.Text;
-using CretoAkka.Samples.Tests.Tls;
 
 namespace CretoAkka.Sockets.Tests.Support;
 

@@ -1,5 +1,4 @@
 using System.Security.Cryptography.X509Certificates;
-using CretoAkka.Samples.Tests.Tls;
 
 namespace CretoAkka.Sockets.Tests.Support;
 

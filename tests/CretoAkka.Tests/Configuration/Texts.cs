@@ -31,13 +31,7 @@ internal static class Texts
     public static string Sentence(string hocon) => Assert.Single(Sentences(hocon));
 
     /// <summary>A file of the folder <c>hocon</c> at the repository's root.</summary>
-    public static string Shipped(string file)
-    {
-        var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        while (!File.Exists(Path.Combine(folder.FullName, "CretoAkka.sln")))
-            folder = folder.Parent ?? throw new DirectoryNotFoundException("The root is not above the tests.");
-        return Path.Combine(folder.FullName, "hocon", file);
-    }
+    public static string Shipped(string file) => WorkingCopy.PathOf($"hocon/{file}");
 }
 
 /// <summary>A folder of its own for one test.</summary>

@@ -29,8 +29,6 @@ public abstract class DetourNetworkTest : IDisposable
         GC.SuppressFinalize(this);
     }
 
-    protected static TimeSpan Seconds(double seconds) => TimeSpan.FromSeconds(seconds);
-
     protected void Start(string names = "abc", bool withKeys = false, string hocon = "", Action? beforeMeeting = null)
     {
         if (withKeys)

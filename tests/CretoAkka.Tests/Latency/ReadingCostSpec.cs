@@ -2,7 +2,6 @@ using CretoAkka.Configuration;
 using CretoAkka.Core.Latency;
 using CretoAkka.Gates;
 using CretoAkka.Latency;
-using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Latency;
 

@@ -50,6 +50,4 @@ public sealed class WakeUpTests : TestKit
     }
 
     private WakeUp Create(Action<object> wake) => new(Sys, _time, new RecordingRef(Sys, wake), "due");
-
-    private static TimeSpan Ms(double milliseconds) => TimeSpan.FromMilliseconds(milliseconds);
 }

@@ -20,8 +20,6 @@ public abstract class CallingNodeTest : TestKit
 
     protected PeerCircuits Circuits => Virtual.Circuits;
 
-    protected static TimeSpan Seconds(double seconds) => TimeSpan.FromSeconds(seconds);
-
     protected void Pass(double seconds) => Virtual.Pass(Seconds(seconds));
 
     /// <summary>Makes a call that ends at once.</summary>

@@ -29,8 +29,6 @@ public abstract class VirtualNetworkTest : IDisposable
         GC.SuppressFinalize(this);
     }
 
-    protected static TimeSpan Ms(int milliseconds) => TimeSpan.FromMilliseconds(milliseconds);
-
     internal static CretoSettings With(Func<SessionSettings, SessionSettings> session, PeerSettings? peer = null)
     {
         var settings = TestSettings.Of(peer ?? Peer);

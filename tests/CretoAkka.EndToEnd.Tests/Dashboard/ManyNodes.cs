@@ -1,0 +1,100 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using System.Text;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace CretoAkka.EndToEnd.Tests.Dashboard;
+
+/// <summary>
+/// A server in the place of many nodes, node-2 and on, that say each second how they see the others.
+/// </summary>
+internal sealed class ManyNodes : IAsyncDisposable
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    // Stands for the time in the texts, which are written once.
+    private const string Now = "NOW";
+
+    private readonly ConcurrentDictionary<(string Node, string? Open), string> _texts = new();
+    private readonly WebApplication _app;
+    private readonly int _members;
+
+    private ManyNodes(WebApplication app, int members) => (_app, _members) = (app, members);
+
+    /// <summary>Where they are, as <c>creto.dashboard.nodes</c> names them.</summary>
+    public IReadOnlyList<string> Addresses => [.. _app.Urls];
+
+    /// <summary>The peer that all of them have cut off; null: none.</summary>
+    public string? Open { get; set; }
+
+    /// <summary>Starts them.</summary>
+    /// <param name="members">How many members there are, node-1 among them.</param>
+    public static async Task<ManyNodes> StartAsync(int members)
+    {
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseKestrelCore().UseUrls([.. Enumerable.Repeat("http://127.0.0.1:0", members - 1)]);
+        builder.Services.AddRoutingCore();
+        var app = builder.Build();
+        app.UseRouting();
+        var nodes = new ManyNodes(app, members);
+        app.MapGet("/api/circuits/stream", nodes.SayAsync);
+        await app.StartAsync();
+        return nodes;
+    }
+
+    /// <summary>The name of a member, from 1.</summary>
+    public static string Name(int number) => string.Create(CultureInfo.InvariantCulture, $"node-{number}");
+
+    public async ValueTask DisposeAsync()
+    {
+        await _app.StopAsync();
+        await _app.DisposeAsync();
+    }
+
+    private async Task SayAsync(HttpContext context)
+    {
+        var port = context.Connection.LocalPort;
+        var number = 2 + Addresses.Select(address => new Uri(address).Port).ToList().IndexOf(port);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(
+            context.RequestAborted, _app.Lifetime.ApplicationStopping);
+        context.Response.Headers.AccessControlAllowOrigin = "*";
+        context.Response.ContentType = "text/event-stream";
+        using var timer = new PeriodicTimer(Interval);
+        try
+        {
+            do
+            {
+                var time = TimeProvider.System.GetUtcNow().ToString("O", CultureInfo.InvariantCulture);
+                var state = Text(Name(number)).Replace(Now, time, StringComparison.Ordinal);
+                var frame = $"event: state\ndata: {state}\n\n";
+                await context.Response.Body.WriteAsync(Encoding.UTF8.GetBytes(frame), end.Token);
+                await context.Response.Body.FlushAsync(end.Token);
+            }
+            while (await timer.WaitForNextTickAsync(end.Token));
+        }
+        catch (OperationCanceledException)
+        {
+            // The page is closed, or the test is over.
+        }
+    }
+
+    private string Text(string node) =>
+        _texts.GetOrAdd((node, Open), static (key, all) => all.State(key.Node, key.Open).ToJsonString(), this);
+
+    private JsonObject State(string node, string? open)
+    {
+        var state = Frames.State([.. Enumerable.Range(1, _members).Select(Name).Where(name => name != node)]);
+        state["node"] = node;
+        state["time"] = Now;
+        foreach (var circuit in state["circuits"]!.AsArray().Where(one => (string?)one!["peer"] == open))
+        {
+            circuit!["state"] = "Open";
+            circuit["trouble"] = JsonNode.Parse("""{"cause":"ProbeFailed","failedProbes":3,"alert":"CircuitOpen"}""");
+        }
+        return state;
+    }
+}

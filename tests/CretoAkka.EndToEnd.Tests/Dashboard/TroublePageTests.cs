@@ -1,0 +1,203 @@
+using CretoAkka.Core.Circuits;
+using CretoAkka.TestSupport.Dashboard;
+using Microsoft.Playwright;
+using static Microsoft.Playwright.Assertions;
+
+namespace CretoAkka.EndToEnd.Tests.Dashboard;
+
+/// <summary>The page that an on-call operator sees when a node has trouble with a peer.</summary>
+[Collection("browser")]
+[Trait("Category", "Long")]
+public sealed class TroublePageTests(Chromium chromium)
+{
+    private const int Members = 40;
+    private const string Hung = "node-27";
+
+    private static readonly LocatorAssertionsToContainTextOptions Patient = new() { Timeout = 30_000 };
+
+    private static readonly BrowserNewContextOptions Phone =
+        new() { ViewportSize = new() { Width = 390, Height = 844 }, IsMobile = true, HasTouch = true };
+
+    [ChromiumFact]
+    public async Task The_open_member_among_40_is_on_the_first_screen_even_on_a_phone()
+    {
+        await using var others = await ManyNodes.StartAsync(Members);
+        await using var host = await DashboardHost.StartAsync(
+            $"creto.dashboard.nodes = [{string.Join(", ", others.Addresses.Select(address => $"\"{address}\""))}]");
+        var members = Enumerable.Range(1, Members).Select(number => (PeerId)ManyNodes.Name(number)).ToList();
+        host.Circuits.SetMembership(1, members);
+        foreach (var peer in members.Skip(1))
+            host.Circuits.AddPeer(peer);
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+        await using var phone = await chromium.OpenAsync(new Uri(host.Url, "/circuits"), Phone);
+        await Expect(page.Page.Locator("#nodes")).ToHaveTextAsync("40 of 40 nodes live", new() { Timeout = 30_000 });
+        await Expect(page.Page.Locator("#trouble")).ToBeHiddenAsync();
+
+        others.Open = Hung;
+        for (var i = 0; i < 5; i++)
+            host.Circuits.RecordFailure(Hung, cause: FailureCause.Timeout);
+
+        foreach (var one in new[] { page, phone })
+        {
+            var line = one.Page.Locator("#troubles li").First;
+            await Expect(line).ToContainTextAsync(Hung, Patient);
+            await Expect(line).ToContainTextAsync("39 of 40 nodes", Patient);
+            await Expect(line).ToBeInViewportAsync(new() { Ratio = 1 });
+            await Expect(one.Page.Locator("#cards article").First).ToHaveAttributeAsync("aria-label", Hung);
+            await Expect(one.Page.Locator("table.matrix thead th").Nth(1)).ToHaveTextAsync(Hung);
+            Assert.Equal("", await one.StandsOutAsync());
+        }
+        await page.PictureAsync("many");
+        await phone.PictureAsync("many-phone");
+        Assert.Empty(page.Errors.Concat(phone.Errors));
+    }
+
+    [ChromiumFact]
+    public async Task A_detour_is_shown_with_its_carrier_and_what_to_do()
+    {
+        using var network = CutTriangle.Start(seed: null);
+        await using var host = await DashboardHost.StartAsync(system: network.Nodes["node-1"].System);
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+
+        await Expect(page.Page.Locator("table.matrix td[title='node-1 to node-3: Detour via node-2']")).ToContainTextAsync("via node-2", Patient);
+        await Expect(page.Page.Locator("#troubles li a[href$='#linkcut']")).ToHaveTextAsync("What to do: LinkCut", new() { Timeout = Patient.Timeout });
+        await Expect(page.Page.Locator("#troubles .pill")).ToHaveTextAsync("Detour");
+        await Expect(page.Page.GetByText("Degraded", new() { Exact = true })).ToBeVisibleAsync();
+        await page.PictureAsync("detour");
+        Assert.Empty(page.Errors);
+    }
+
+    [ChromiumFact]
+    public async Task The_page_shows_lost_messages_and_then_leads_with_the_lost_quorum()
+    {
+        using var network = new Testing.VirtualNetwork
+        {
+            Hocon = "creto { session.delivery-timeout = 2s, quorum { fault-model = crash, members { node-1 = 1, node-2 = 1, node-3 = 1 } } }",
+        };
+        var nodes = Enumerable.Range(1, 3).Select(number => network.Start($"node-{number}")).ToList();
+        network.Introduce();
+        await using var host = await DashboardHost.StartAsync(system: nodes[0].System);
+        host.Circuits.UpdatePeer("node-2", Testing.VirtualNode.AddressOf("node-2") + "-misspelt");
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+
+        Send("node-2", 112);
+        await Expect(page.Page.Locator("#troubles li")).ToContainTextAsync("112 messages lost", Patient);
+        await Expect(page.Page.Locator("#troubles .pill")).ToHaveTextAsync("Losses");
+        await Expect(page.Page.Locator(".verdict")).ToContainTextAsync("Degraded", Patient);
+        await page.PictureAsync("lost");
+
+        nodes[1].Kill();
+        nodes[2].IsPaused = true;
+        Send("node-3", 75);
+        await Expect(page.Page.Locator(".verdict")).ToContainTextAsync("No quorum", Patient);
+        await Expect(page.Page.Locator("#troubles")).ToContainTextAsync("75 undelivered", Patient);
+        await Expect(page.Page.Locator("a[href$='#quorumlost']")).ToBeVisibleAsync();
+        await page.PictureAsync("no-quorum");
+        Assert.Empty(page.Errors);
+
+        void Send(string peer, int messages)
+        {
+            for (var i = 0; i < messages; i++)
+                host.Circuits.Send(peer, i);
+            network.Pass(TimeSpan.FromSeconds(15));
+        }
+    }
+
+    [ChromiumFact]
+    public async Task Without_members_the_verdict_says_whether_any_peer_is_still_reached()
+    {
+        await using var host = await DashboardHost.StartAsync();
+        host.Circuits.AddPeer("node-2");
+        host.Circuits.ForceOpen("node-3");
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+        await Expect(page.Page.Locator(".verdict")).ToContainTextAsync("Some cut off", Patient);
+
+        host.Circuits.ForceOpen("node-2");
+
+        await Expect(page.Page.Locator(".verdict")).ToContainTextAsync("None reachable", Patient);
+    }
+
+    [ChromiumFact]
+    public async Task Refused_trips_are_explained_in_a_sentence_and_only_if_there_are_some()
+    {
+        await using var host = await DashboardHost.StartAsync();
+        host.Circuits.SetMembership(1, ["node-1", "node-2", "node-3"]);
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+        var detail = page.Page.GetByText("as node-1 sees it");
+        await Expect(detail).ToHaveTextAsync("as node-1 sees it · quorum 2 · epoch 1");
+
+        for (var i = 0; i < 5; i++)
+            host.Circuits.RecordFailure("node-2");
+
+        await Expect(detail).ToContainTextAsync("a circuit was kept closed 1 time to protect the quorum", Patient);
+    }
+
+    [ChromiumFact]
+    public async Task An_outage_is_one_line_that_grows_with_its_probes_and_says_how_it_ended()
+    {
+        await using var host = await DashboardHost.StartAsync(
+            "creto { circuit-breaker.timeout = 100ms, session.probe-interval = 100ms }");
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+        host.Circuits.AddPeer("node-2");
+        await page.SaysAsync("node-2", "Closed");
+
+        for (var i = 0; i < 5; i++)
+            host.Circuits.RecordFailure("node-2", cause: FailureCause.Timeout);
+        for (var probe = 0; probe < 12; probe++)
+        {
+            await Await.ThatAsync(() => host.Circuits.GetState("node-2") == CircuitState.HalfOpen, "it is half-open");
+            host.Circuits.RecordFailure("node-2");
+        }
+
+        var lines = page.Page.Locator("#timeline li");
+        await Expect(lines).ToContainTextAsync(["12 probes failed · ConsecutiveFailures (Timeout)"]);
+        await Expect(page.Page.Locator("#troubles")).ToContainTextAsync("12 probes failed");
+        host.Circuits.Reset("node-2");
+        await Expect(lines).ToContainTextAsync(["Closedafter "]);
+        await Expect(lines).ToHaveCountAsync(1);
+        await Expect(page.Page.Locator("#trouble")).ToBeHiddenAsync();
+        Assert.Empty(page.Errors);
+    }
+
+    [ChromiumFact]
+    public async Task The_banner_is_not_healthy_above_a_peer_in_trouble_that_is_no_member()
+    {
+        await using var host = await DashboardHost.StartAsync();
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+        PeerId[] others = ["m-1", "m-2", "m-3", "m-4", "m-5", "m-6"];
+        Array.ForEach(others, host.Circuits.AddPeer);
+        host.Circuits.AddPeer("client");
+        host.Circuits.SetMembership(9, [host.Circuits.Self, .. others]);
+        await Expect(page.Page.Locator(".verdict")).ToHaveTextAsync("Healthy");
+
+        host.Circuits.ForceOpen("client");
+
+        await Expect(page.Page.Locator(".verdict")).ToHaveTextAsync("Degraded");
+    }
+
+    [ChromiumFact]
+    public async Task By_default_a_trouble_links_into_a_runbook_that_the_node_serves()
+    {
+        await using var host = await DashboardHost.StartAsync();
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+        host.Circuits.ForceOpen("node-2");
+
+        await page.Page.GotoAsync((await page.Page.Locator("#troubles a").GetAttributeAsync("href"))!);
+
+        await Expect(page.Page.Locator(":target")).ToHaveTextAsync("CircuitOpen");
+        Assert.Empty(page.Errors);
+    }
+
+    [ChromiumFact]
+    public async Task Each_trouble_links_into_the_runbook_of_this_node()
+    {
+        await using var host = await DashboardHost.StartAsync("creto.dashboard.runbook = \"https://example.org/runbook\"");
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+        host.Circuits.ForceOpen("node-2");
+
+        await Expect(page.Page.Locator("#troubles a"))
+            .ToHaveAttributeAsync("href", "https://example.org/runbook#circuitopen");
+        await Expect(page.Card("node-2").Locator("a"))
+            .ToHaveAttributeAsync("href", "https://example.org/runbook#circuitopen");
+    }
+}

@@ -1,0 +1,130 @@
+using System.Formats.Tar;
+
+namespace CretoAkka.EndToEnd.Tests.Packages;
+
+/// <summary>A program that was built against an earlier release, which is taken from the repository's history.</summary>
+[Collection("packages")]
+[Trait("Category", "Long")]
+public sealed class PreviousReleaseTests(PackageFeed feed)
+{
+    private static readonly string[] Libraries =
+        ["CretoAkka.Authentication", "CretoAkka.Hosting", "CretoAkka.Prometheus", "CretoAkka.Testing"];
+
+    [HistoryFact]
+    public Task A_binary_of_0_1_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("97f9eeb");
+
+    [HistoryFact]
+    public Task A_binary_of_1_0_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("5db55b18");
+
+    [HistoryFact]
+    public Task A_binary_of_1_1_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("4a1982ae");
+
+    [HistoryFact]
+    public Task A_binary_of_1_2_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("808ebde5");
+
+    [HistoryFact]
+    public async Task A_raft_whose_other_follower_runs_1_1_0_elects_by_its_timer_and_logs_no_error()
+    {
+        var sources = WorkingCopy.FilesIn("src/samples/ActorRaft", ".cs").ToArray();
+        var (before, today) = await BuildBothAsync("4a1982ae", ["CretoAkka"], sources);
+        var ports = string.Join(',', Enumerable.Range(0, 3).Select(_ => NodeFiles.FreePort()));
+        RunningCommand Start(string program, string name) =>
+            RunningCommand.DotNet(Path.GetDirectoryName(program)!, program, "member", name, ports);
+        await using RunningCommand first = Start(today, "node-1"), second = Start(today, "node-2");
+        await NextToCommitAsync([first, second]);
+        await using var old = Start(before, "node-3");
+        await old.SaysAsync("this node has no keys");
+        RunningCommand[] members = [first, second, old];
+
+        var leader = await NextToCommitAsync(members);
+        var others = Array.FindAll(members, member => member != leader);
+        leader.Kill();
+        await NextToCommitAsync(others);
+
+        // Akka logs the end of the killed leader's connection as an error, also without the library.
+        var lines = others.SelectMany(member => member.Output)
+            .Where(line => !line.EndsWith("/endpointWriter] Disassociated", StringComparison.Ordinal)).ToList();
+        Assert.All(lines, line => Assert.DoesNotContain("[ERROR]", line, StringComparison.Ordinal));
+        if (leader != old) // On a busy machine the old node can take the lead, and the others then do get advice.
+            Assert.DoesNotContain(lines, line => line.Contains("seems to have failed", StringComparison.Ordinal));
+    }
+
+    [HistoryFact]
+    public async Task A_node_of_1_2_0_refuses_a_message_for_another_actor_and_its_target_does_not_get_it()
+    {
+        var (before, today) = await BuildBothAsync("808ebde5", ["CretoAkka"], "tests/CretoAkka.EndToEnd.Tests/Packages/SeveralActors.cs.in");
+
+        Assert.Equal(["> log got 1", "> votes got 1"], await AnswersAsync(today, today));
+        Assert.Equal(["> votes got 1"], await AnswersAsync(before, today));
+        Assert.Collection(
+            await AnswersAsync(today, before),
+            refusal => Assert.Contains("a later version of CretoAkka than 1.2.0", refusal, StringComparison.Ordinal),
+            answer => Assert.Equal("> votes got 1", answer));
+    }
+
+    private static async Task<string[]> AnswersAsync(string sender, string receiver)
+    {
+        var port = $"{NodeFiles.FreePort()}";
+        await using var receiving = RunningCommand.DotNet(Path.GetDirectoryName(receiver)!, receiver, "receiver", port);
+        await receiving.SaysAsync("started");
+        await using var sending = RunningCommand.DotNet(Path.GetDirectoryName(sender)!, sender, "sender", "0", port);
+        await sending.SaysAsync("> votes got");
+        return [.. sending.Output.Where(line => line.StartsWith("> ", StringComparison.Ordinal))];
+    }
+
+    private static async Task<RunningCommand> NextToCommitAsync(RunningCommand[] members)
+    {
+        var commits = Array.ConvertAll(members, member => member.SaysAsync("committed", skip: member.Output.Count));
+        var first = await Task.WhenAny(commits);
+        await first;
+        return members[Array.IndexOf(commits, first)];
+    }
+
+    private async Task<(string Before, string Today)> BuildBothAsync(string commit, string[] libraries, params string[] sources)
+    {
+        var suffix = $"{commit}-{Path.GetFileName(sources[0]).Split('.')[0]}"; // Several programs use one release.
+        var release = feed.NewFolder($"release-{suffix}");
+        var archive = Path.Combine(release, "sources.tar");
+        await Command.RunAsync("git", WorkingCopy.Root, "archive", "-o", archive, commit, "src", "hocon", "docs/package.md");
+        await TarFile.ExtractToDirectoryAsync(archive, release, overwriteFiles: false);
+        var projects = libraries.Select(name => $"""<ProjectReference Include="{release}/src/{name}/{name}.csproj" />""");
+        var packages = libraries.Select(name => $"""<PackageReference Include="{name}" Version="{PackageFeed.Version}" />""");
+        return (await BuildAsync($"before-{suffix}", sources, projects), await BuildAsync($"today-{suffix}", sources, packages));
+    }
+
+    private async Task CompareAsync(string commit)
+    {
+        var (before, today) = await BuildBothAsync(commit, Libraries, "tests/CretoAkka.EndToEnd.Tests/Packages/PreviousRelease.cs.in");
+        File.Copy(before, today, overwrite: true);
+
+        var expected = await RunAsync(before);
+
+        Assert.StartsWith("> host: ", expected[^1], StringComparison.Ordinal);
+        Assert.Equal(expected, await RunAsync(today));
+    }
+
+    private static async Task<string[]> RunAsync(string program) =>
+    [
+        .. (await Command.DotNetAsync(Path.GetDirectoryName(program)!, program)).Split('\n')
+            .Where(line => line.StartsWith("> ", StringComparison.Ordinal)),
+    ];
+
+    private async Task<string> BuildAsync(string name, string[] sources, IEnumerable<string> references)
+    {
+        var folder = feed.NewFolder(name);
+        foreach (var source in sources)
+            await File.WriteAllTextAsync(Path.Combine(folder, $"{Path.GetFileName(source)}.cs"), WorkingCopy.Read(source));
+        await File.WriteAllTextAsync(Path.Combine(folder, "program.csproj"), $"""
+            <Project Sdk="Microsoft.NET.Sdk.Web">
+              <PropertyGroup>
+                <TargetFramework>net10.0</TargetFramework>
+                <ImplicitUsings>enable</ImplicitUsings>
+                <RestoreAdditionalProjectSources>{feed.Folder}</RestoreAdditionalProjectSources>
+              </PropertyGroup>
+              <ItemGroup>{string.Concat(references)}</ItemGroup>
+            </Project>
+            """);
+        await Command.DotNetAsync(folder, "build", "-nologo", "-v:q", "-c", "Release");
+        return Path.Combine(folder, "bin", "Release", "net10.0", "program.dll");
+    }
+}

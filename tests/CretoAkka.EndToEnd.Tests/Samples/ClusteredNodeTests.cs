@@ -1,0 +1,91 @@
+namespace CretoAkka.EndToEnd.Tests.Samples;
+
+/// <summary>Three processes of the sample that takes its peers from an Akka.Cluster.</summary>
+[Trait("Decision", "D19")]
+[Trait("Category", "Long")]
+public sealed class ClusteredNodeTests : IAsyncLifetime
+{
+    private readonly int[] _ports = [NodeFiles.FreePort(), NodeFiles.FreePort(), NodeFiles.FreePort()];
+    private readonly SampleProcess[] _nodes = new SampleProcess[3];
+
+    public Task InitializeAsync()
+    {
+        for (var i = 0; i < _nodes.Length; i++)
+            Start(i, _ports);
+        return Task.CompletedTask;
+    }
+
+    public async Task DisposeAsync()
+    {
+        foreach (var node in _nodes)
+            await node.DisposeAsync();
+    }
+
+    [UnixFact]
+    public Task All_nodes_hear_each_other_after_each_step_of_a_rolling_restart() => RollAsync();
+
+    [UnixFact]
+    public async Task A_cluster_changes_to_sockets_one_node_at_a_time_and_restarts_on_them()
+    {
+        // Only the socket transport warns of log-transport, which shows that it runs.
+        const string Sockets = """
+            akka.remote.dot-netty.tcp { transport-class = "CretoAkka.Sockets.SocketTransport, CretoAkka.Sockets", log-transport = on }
+            """;
+
+        await RollAsync("--hocon", Sockets);
+        await RollAsync("--hocon", Sockets);
+
+        Assert.All(_nodes, node => Assert.True(node.HasSaid("has no effect on this transport")));
+    }
+
+    private async Task RollAsync(params string[] arguments)
+    {
+        await AllHearEachOtherAsync();
+
+        for (var i = 0; i < _nodes.Length; i++)
+        {
+            _nodes[i].Interrupt();
+            Assert.Equal(0, await _nodes[i].ExitAsync());
+            await _nodes[i].DisposeAsync();
+            Restart(i, arguments);
+            await AllHearEachOtherAsync();
+            Assert.DoesNotContain(_nodes.SelectMany(node => node.Output), IsAdviceToRestart);
+            Assert.DoesNotContain(_nodes.SelectMany(node => node.Output), line => line.Contains("max-unknown-peers", StringComparison.Ordinal));
+        }
+    }
+
+    [UnixFact]
+    public async Task No_restart_is_advised_for_a_node_that_has_crashed_and_is_back()
+    {
+        await AllHearEachOtherAsync();
+
+        await _nodes[2].DisposeAsync();
+        Restart(2);
+
+        await _nodes[2].ThatAsync(() => _nodes[2].Output.Any(line => line.Contains("Members of epoch", StringComparison.Ordinal)), "is up");
+        await AllHearEachOtherAsync();
+        Assert.DoesNotContain(_nodes.SelectMany(node => node.Output), IsAdviceToRestart);
+    }
+
+    private static bool IsAdviceToRestart(string line) =>
+        line.Contains("must restart", StringComparison.Ordinal) || line.Contains("Restart that", StringComparison.Ordinal);
+
+    // On a busy machine, the first seed would find no answer in time, and form a cluster of its own.
+    private void Restart(int index, params string[] arguments) =>
+        Start(index, _ports.Where(port => port != _ports[index]), arguments);
+
+    private void Start(int index, IEnumerable<int> seeds, params string[] arguments) => _nodes[index] = SampleProcess.Start(
+        "ClusteredNode", ["--node", $"node-{index}", "--port", $"{_ports[index]}", "--seeds", string.Join(',', seeds), .. arguments]);
+
+    private async Task AllHearEachOtherAsync()
+    {
+        var seen = _nodes.Select(node => node.Output.Count).ToList();
+        foreach (var (index, node) in _nodes.Index())
+        foreach (var other in Enumerable.Range(0, _nodes.Length).Where(other => other != index))
+        {
+            await node.ThatAsync(
+                () => node.Output.Skip(seen[index]).Any(line => line.StartsWith($"node-{other} says", StringComparison.Ordinal)),
+                $"hears node-{other}");
+        }
+    }
+}

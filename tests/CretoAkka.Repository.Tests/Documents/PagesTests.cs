@@ -1,0 +1,33 @@
+namespace CretoAkka.Repository.Tests.Documents;
+
+public sealed class PagesTests
+{
+    private static readonly string[] Languages = ["csharp", "hocon", "", "sh", "text", "mermaid"];
+
+    [Fact]
+    public void The_cluster_node_that_is_shown_is_the_sample()
+    {
+        var shown = Pages.Fences("docs/hosting.md", WorkingCopy.Read("docs/hosting.md"))
+            .Single(fence => fence.Text.Contains("WithClusterSensor", StringComparison.Ordinal));
+
+        Assert.Contains(shown.Text, WorkingCopy.Read("src/samples/ClusteredNode/Program.cs"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("DeclareTraits")]
+    [InlineData("PrimarySuspected")]
+    public void The_traits_and_the_advice_for_raft_are_those_of_the_sample(string topic)
+    {
+        var shown = Pages.Fences("docs/raft.md", WorkingCopy.Read("docs/raft.md"))
+            .Single(fence => fence.Text.Contains(topic, StringComparison.Ordinal));
+
+        Assert.Subset(Lines(WorkingCopy.Read("src/samples/ActorRaft/RaftCircuits.cs")), Lines(shown.Text));
+
+        static HashSet<string> Lines(string text) => [.. text.Split('\n', StringSplitOptions.TrimEntries)];
+    }
+
+    [Fact]
+    public void Every_fence_is_of_a_language_that_is_checked_or_shown_only() => Assert.All(
+        Pages.All.SelectMany(page => Pages.Fences(page, WorkingCopy.Read(page))),
+        fence => Assert.Contains(fence.Language, Languages));
+}

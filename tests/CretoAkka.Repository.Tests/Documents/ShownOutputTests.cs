@@ -1,0 +1,41 @@
+using System.Diagnostics;
+
+namespace CretoAkka.Repository.Tests.Documents;
+
+public sealed class ShownOutputTests
+{
+    [Theory]
+    [InlineData("README.md")]
+    [InlineData("docs/calls.md")]
+    public async Task The_first_program_of_a_page_prints_the_lines_that_the_page_shows(string page)
+    {
+        var source = Pages.FencesIn("csharp").First(fence => fence.Page == page);
+        var shown = Pages.FencesIn("text").First(fence => fence.Page == page && fence.Line > source.Line).Text.Split('\n');
+        var code = source.Text
+            .Replace("2551", "0", StringComparison.Ordinal)
+            .Replace("2552", $"{NodeFiles.FreePort()}", StringComparison.Ordinal);
+
+        using var program = Start(new Snippet(code));
+        try
+        {
+            var output = await program.StandardOutput.ReadToEndAsync().WaitAsync(Await.Limit);
+            await program.WaitForExitAsync().WaitAsync(Await.Limit);
+
+            Assert.Equal(shown, output.Split(Environment.NewLine).Where(shown.Contains));
+            Assert.Equal(0, program.ExitCode);
+        }
+        finally
+        {
+            program.Kill();
+        }
+    }
+
+    // The program lies beside this assembly, and so finds the same dependencies.
+    private static Process Start(Snippet snippet)
+    {
+        var program = Path.Combine(AppContext.BaseDirectory, "ShownProgram.exe");
+        var runtime = Path.ChangeExtension(typeof(Snippet).Assembly.Location, "runtimeconfig.json");
+        snippet.Save(program);
+        return Process.Start(new ProcessStartInfo("dotnet", ["exec", "--runtimeconfig", runtime, program]) { UseShellExecute = false, RedirectStandardOutput = true })!;
+    }
+}
