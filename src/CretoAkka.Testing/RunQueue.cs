@@ -32,11 +32,11 @@ internal sealed class RunQueue(int seed, ForeignWakeUps wakeUps)
     private Random _random = new(seed);
 
     // Akka's guardians and the loggers run first and draw no number, so that logging does not change the history.
-    private readonly Queue<IRunnable> _internal = [];
+    private readonly Queue<Action> _internal = [];
 
     // Mailboxes are sorted by age, not by when they got work. Akka tells children and watchers in the order of their
     // hash codes, which differs from run to run.
-    private readonly SortedList<long, IRunnable> _ready = [];
+    private readonly SortedList<long, Action> _ready = [];
     private readonly ConditionalWeakTable<IRunnable, StrongBox<long>> _numbers = [];
     private long _mailboxes;
 
@@ -44,14 +44,18 @@ internal sealed class RunQueue(int seed, ForeignWakeUps wakeUps)
     private bool _isRestless;
 
     /// <summary>Creates an actor system whose actors this queue runs.</summary>
-    public ActorSystem CreateSystem(string name, Config config, ActorSystemSetup setup)
+    /// <param name="name">The name of the system.</param>
+    /// <param name="config">The settings of the system.</param>
+    /// <param name="setup">Further setups of the system.</param>
+    /// <param name="run">Runs a mailbox of the default dispatcher when its turn has come.</param>
+    public ActorSystem CreateSystem(string name, Config config, ActorSystemSetup setup, Action<IRunnable> run)
     {
         config = ConfigurationFactory.ParseString(Hocon).WithFallback(config);
         ActorSystem? system = null;
         var executor = new MailboxExecutor((dispatcher, mailbox) =>
         {
             wakeUps.OnWoken(system, mailbox);
-            Execute(dispatcher, mailbox);
+            Execute(dispatcher, mailbox, run);
         });
         setup = setup.And(BootstrapSetup.Create().WithConfig(config)).And(executor);
         _startingThread = Thread.CurrentThread;
@@ -97,12 +101,12 @@ internal sealed class RunQueue(int seed, ForeignWakeUps wakeUps)
     /// Akka begins and ends the termination on pool threads. The queue is drained before and after, and then gets a
     /// new seed, so that the timing of those threads does not change the history.
     /// </remarks>
-    public bool TryTerminate(ActorSystem system, TimeSpan timeout)
+    public bool TryTerminate(Func<Task> terminate, TimeSpan timeout)
     {
         if (!_isRestless)
             TryDrain();
         var nextSeed = _random.Next();
-        var ended = system.Terminate().WaitAsync(timeout);
+        var ended = terminate().WaitAsync(timeout);
         ended.ConfigureAwait(false).GetAwaiter().OnCompleted(Wake);
         while (WaitForWork(ended))
             TryRunNext();
@@ -112,46 +116,46 @@ internal sealed class RunQueue(int seed, ForeignWakeUps wakeUps)
         return ended.IsCompletedSuccessfully;
     }
 
-    private void Execute(string dispatcher, IRunnable mailbox)
+    private void Execute(string dispatcher, IRunnable mailbox, Action<IRunnable> run)
     {
         if (dispatcher is InternalDispatcher && _startingThread == Thread.CurrentThread)
             PoolContext.Run(mailbox.Run); // ActorSystem.Create blocks this thread until the loggers have answered.
         else if (dispatcher is InternalDispatcher || dispatcher == Dispatchers.DefaultDispatcherId)
-            Enqueue(mailbox, isInternal: dispatcher is InternalDispatcher);
+            Enqueue(mailbox, isInternal: dispatcher is InternalDispatcher, run);
         else
             ThreadPool.UnsafeQueueUserWorkItem(mailbox, preferLocal: false);
     }
 
-    private void Enqueue(IRunnable mailbox, bool isInternal)
+    private void Enqueue(IRunnable mailbox, bool isInternal, Action<IRunnable> run)
     {
         lock (_changed)
         {
             if (isInternal)
-                _internal.Enqueue(mailbox);
+                _internal.Enqueue(mailbox.Run);
             else
-                _ready.Add(_numbers.GetValue(mailbox, _ => new(++_mailboxes)).Value, mailbox);
+                _ready.Add(_numbers.GetValue(mailbox, _ => new(++_mailboxes)).Value, () => run(mailbox));
             Monitor.Pulse(_changed);
         }
     }
 
     private bool TryRunNext()
     {
-        if (RemoveNext() is not { } mailbox)
+        if (RemoveNext() is not { } next)
             return false;
-        PoolContext.Run(mailbox.Run);
+        PoolContext.Run(next);
         return true;
     }
 
-    private IRunnable? RemoveNext()
+    private Action? RemoveNext()
     {
         lock (_changed)
         {
-            if (_internal.TryDequeue(out var mailbox) || _ready.Count == 0)
-                return mailbox;
+            if (_internal.TryDequeue(out var next) || _ready.Count == 0)
+                return next;
             var index = _random.Next(_ready.Count);
-            mailbox = _ready.GetValueAtIndex(index);
+            next = _ready.GetValueAtIndex(index);
             _ready.RemoveAt(index);
-            return mailbox;
+            return next;
         }
     }
 

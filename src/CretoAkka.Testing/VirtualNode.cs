@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
+using Akka.Dispatch;
 using Akka.Event;
 using CretoAkka.AkkaInternals;
 using CretoAkka.Authentication;
@@ -128,8 +129,15 @@ public sealed class VirtualNode : IDisposable
 
     /// <summary>Ends the node as an operating system ends a process. Does nothing if the node is dead.</summary>
     /// <remarks>
+    /// <para>
     /// The node sends nothing more, not even acknowledgements. Peers whose wire from it works see the connection end,
     /// and see the next node of this name connect. The clock of that node shows the time of the network.
+    /// </para>
+    /// <para>
+    /// With a <see cref="VirtualNetwork.Seed"/>, your actors on the default dispatcher never run again, not even their
+    /// <c>PostStop</c>, and no shutdown task runs. Tasks go on, actors on other dispatchers stop normally, and the
+    /// callbacks of <c>RegisterOnTermination</c> run. Without a seed, the whole actor system shuts down gracefully.
+    /// </para>
     /// </remarks>
     /// <inheritdoc cref="Dispose" path="/exception"/>
     public void Kill()
@@ -149,7 +157,9 @@ public sealed class VirtualNode : IDisposable
         if (IsDead)
             return;
         IsDead = true;
-        var hasStopped = _network.Queue?.TryTerminate(System, StopTimeout) ?? System.Terminate().Wait(StopTimeout);
+        var hasStopped = _network.Queue is { } queue
+            ? queue.TryTerminate(IsKilled ? () => Crash.Terminate(System) : System.Terminate, StopTimeout)
+            : System.Terminate().Wait(StopTimeout);
         if (!hasStopped)
             throw _network.Failure($"{Name} did not terminate.");
     }
@@ -195,13 +205,19 @@ public sealed class VirtualNode : IDisposable
     private ActorSystem CreateSystem(Config config, ActorSystemSetup setup)
     {
         if (_network.Queue is { } queue)
-            return queue.CreateSystem(Name, config, setup);
+            return queue.CreateSystem(Name, config, setup, RunMailbox);
         if (_running is { } running)
         {
             config = config.WithFallback(MailboxExecutor.Hocon);
             setup = setup.And(new MailboxExecutor((_, mailbox) => running.Execute(mailbox)));
         }
         return ActorSystem.Create(Name, setup.And(BootstrapSetup.Create().WithConfig(config)));
+    }
+
+    private void RunMailbox(IRunnable mailbox)
+    {
+        if (!IsKilled || !Crash.TryAbandon(System, mailbox))
+            mailbox.Run();
     }
 
     private RecordingRef Record(Type type, Action<object>? onRecorded = null)

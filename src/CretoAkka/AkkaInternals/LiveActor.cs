@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Dispatch;
+using Akka.Dispatch.SysMsg;
 using CretoAkka.Core.Streams;
 
 namespace CretoAkka.AkkaInternals;
@@ -35,6 +36,27 @@ internal sealed class LiveActor
         root is not ActorRefWithCell { Underlying: ActorCell cell } local ? null
         : ReferenceEquals(cell.Mailbox, mailbox) ? root
         : local.Children.Select(child => OwnerOf(mailbox, child)).FirstOrDefault(owner => owner is not null);
+
+    /// <summary>
+    /// Tells an actor's parent that the actor has stopped, and asks the actor's descendants to stop. The actor itself
+    /// does not need to run for this.
+    /// </summary>
+    public static void Abandon(IActorRef actor)
+    {
+        var local = (ActorRefWithCell)actor;
+        StopDescendants(local);
+        local.Parent.SendSystemMessage(
+            new DeathWatchNotification(actor, existenceConfirmed: true, addressTerminated: false));
+
+        static void StopDescendants(ActorRefWithCell parent)
+        {
+            foreach (var child in parent.Children.OfType<ActorRefWithCell>())
+            {
+                child.Stop();
+                StopDescendants(child);
+            }
+        }
+    }
 
     /// <summary>
     /// Captures a running actor. Returns null if the actor has stopped, or has no mailbox in this process.
