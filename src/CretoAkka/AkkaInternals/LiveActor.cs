@@ -22,6 +22,10 @@ internal sealed class LiveActor
     /// <summary>Returns whether an actor is known to have stopped.</summary>
     public static bool HasStopped(IActorRef actor) => actor is InternalActorRefBase { IsTerminated: true };
 
+    /// <summary>Returns whether a reference is a local actor whose actor system has terminated.</summary>
+    public static bool HasSystemEnded(IActorRef? actor) =>
+        actor is ActorRefWithCell { Underlying.System.WhenTerminated.IsCompleted: true };
+
     /// <summary>Returns whether a message waits for a local actor or for one of its descendants.</summary>
     public static bool HasMessages(IActorRef actor) =>
         actor is ActorRefWithCell local && (local.Underlying.HasMessages || local.Children.Any(HasMessages));

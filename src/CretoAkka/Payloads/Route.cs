@@ -1,4 +1,5 @@
 using Akka.Actor;
+using CretoAkka.AkkaInternals;
 
 namespace CretoAkka.Payloads;
 
@@ -41,8 +42,19 @@ internal sealed record Route(IActorRef? Origin, ulong To = 0)
     /// <summary>
     /// Returns the route of a message, or null if the message has no sender and is for the target actor.
     /// </summary>
-    public static Route? Of(IActorRef? sender, ulong to = 0, bool answersAsk = false) =>
-        sender.IsNobody() && to == 0 ? null : new(sender.IsNobody() ? null : sender, to) { AnswersAsk = answersAsk };
+    public static Route? Of(IActorRef? sender, ulong to = 0, bool answersAsk = false)
+    {
+        var origin = OriginOf(sender);
+        return origin is null && to == 0 ? null : new(origin, to) { AnswersAsk = answersAsk };
+    }
+
+    /// <summary>Returns the sender of a message, or null if there is none.</summary>
+    /// <remarks>
+    /// An actor whose system has ended is no sender. A finished TestKit test leaves its actor on the thread, where Akka
+    /// makes it the implicit sender of the next test's messages.
+    /// </remarks>
+    public static IActorRef? OriginOf(IActorRef? sender) =>
+        sender.IsNobody() || LiveActor.HasSystemEnded(sender) ? null : sender;
 
     /// <summary>Returns a route whose sender is the current actor, or null if called outside an actor.</summary>
     public static Route? OfCaller() => Of(ActorCell.GetCurrentSelfOrNoSender());

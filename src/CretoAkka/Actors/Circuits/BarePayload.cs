@@ -36,7 +36,7 @@ internal sealed class BarePayload : DirectActorRef
         if (payload is null || PayloadCodec.IsControlMessage(payload))
             return false;
         var sender = WithoutSender;
-        if (ActorCell.GetCurrentSelfOrNoSender() is { } origin)
+        if (Route.OriginOf(ActorCell.GetCurrentSelfOrNoSender()) is { } origin)
         {
             if (transport.LastSender is BarePayload last && ReferenceEquals(last.Route.Origin, origin))
                 sender = last;
