@@ -142,6 +142,10 @@ public sealed class VirtualCircuits
     /// and half-open, enough failures are then recorded to open it. For half-open, the open period then passes. Adds
     /// the peer if it is unknown. The counters and events that these steps cause are not undone.
     /// </summary>
+    /// <remarks>
+    /// A circuit that has closed sends its waiting messages at a limited rate. For closed, time therefore passes while
+    /// such messages keep leaving. No time passes if no message waits.
+    /// </remarks>
     /// <param name="peer">The peer whose circuit is changed.</param>
     /// <param name="state">The state to reach.</param>
     /// <exception cref="CircuitAssertionException">
@@ -156,11 +160,27 @@ public sealed class VirtualCircuits
         Settle();
         if (state == CircuitState.HalfOpen && Circuits.GetState(peer) == CircuitState.Open)
             Pass(policy.OpenTimeout);
+        if (state == CircuitState.Closed)
+            PassWhileMessagesLeave(peer);
         var (reached, mode) = (Circuits.GetStats(peer).State, Circuits.GetStats(peer).Mode);
         CircuitAssertionException.ThrowUnless(
             reached == state,
             $"The circuit of {peer} is {reached} in mode {mode}, and cannot become {state}: its mode, its "
             + "quarantine or the limit on open circuits prevents it.");
+    }
+
+    private void PassWhileMessagesLeave(PeerId peer)
+    {
+        // At a low drain rate, the gap between two messages is longer than a step.
+        var rate = Circuits.Settings.Fallback.DrainRate;
+        var maxGap = rate == 0 ? Step : Step + TimeSpan.FromSeconds(1.0 / rate);
+        var (waiting, lastLeft) = (Circuits.GetMessages(peer).Queued, _time.Elapsed);
+        while (waiting > 0 && _time.Elapsed - lastLeft < maxGap)
+        {
+            Pass(Step);
+            if (Circuits.GetMessages(peer).Queued is var remaining && remaining < waiting)
+                (waiting, lastLeft) = (remaining, _time.Elapsed);
+        }
     }
 }
 
