@@ -82,14 +82,23 @@ public sealed class PreviousReleaseTests(PackageFeed feed)
 
     private async Task<(string Before, string Today)> BuildBothAsync(string commit, string[] libraries, params string[] sources)
     {
-        var suffix = $"{commit}-{Path.GetFileName(sources[0]).Split('.')[0]}"; // Several programs use one release.
-        var release = feed.NewFolder($"release-{suffix}");
-        var archive = Path.Combine(release, "sources.tar");
-        await Command.RunAsync("git", WorkingCopy.Root, "archive", "-o", archive, commit, "src", "hocon", "docs/package.md");
-        await TarFile.ExtractToDirectoryAsync(archive, release, overwriteFiles: false);
+        var program = Path.GetFileName(sources[0]).Split('.')[0];
+        var release = await ExtractAsync(commit);
         var projects = libraries.Select(name => $"""<ProjectReference Include="{release}/src/{name}/{name}.csproj" />""");
         var packages = libraries.Select(name => $"""<PackageReference Include="{name}" Version="{PackageFeed.Version}" />""");
-        return (await BuildAsync($"before-{suffix}", sources, projects), await BuildAsync($"today-{suffix}", sources, packages));
+        return (await BuildAsync($"{commit}-{program}", sources, projects), await BuildAsync($"today-{program}", sources, packages));
+    }
+
+    // All programs share one copy of a release, so that its libraries are compiled once.
+    private async Task<string> ExtractAsync(string commit)
+    {
+        var release = feed.NewFolder($"release-{commit}");
+        var archive = Path.Combine(release, "sources.tar");
+        if (File.Exists(archive))
+            return release;
+        await Command.RunAsync("git", WorkingCopy.Root, "archive", "-o", archive, commit, "src", "hocon", "docs/package.md");
+        await TarFile.ExtractToDirectoryAsync(archive, release, overwriteFiles: false);
+        return release;
     }
 
     private async Task CompareAsync(string commit)
@@ -112,6 +121,9 @@ public sealed class PreviousReleaseTests(PackageFeed feed)
     private async Task<string> BuildAsync(string name, string[] sources, IEnumerable<string> references)
     {
         var folder = feed.NewFolder(name);
+        var program = Path.Combine(folder, "bin", "Release", "net10.0", "program.dll");
+        if (File.Exists(program))
+            return program;
         foreach (var source in sources)
             await File.WriteAllTextAsync(Path.Combine(folder, $"{Path.GetFileName(source)}.cs"), WorkingCopy.Read(source));
         await File.WriteAllTextAsync(Path.Combine(folder, "program.csproj"), $"""
@@ -125,6 +137,6 @@ public sealed class PreviousReleaseTests(PackageFeed feed)
             </Project>
             """);
         await Command.DotNetAsync(folder, "build", "-nologo", "-v:q", "-c", "Release");
-        return Path.Combine(folder, "bin", "Release", "net10.0", "program.dll");
+        return program;
     }
 }
