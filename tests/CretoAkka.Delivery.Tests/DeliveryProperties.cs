@@ -8,6 +8,7 @@ namespace CretoAkka.Delivery.Tests;
 /// traffic, the faults and the order in which the actors run.
 /// </summary>
 [Trait("Decision", "D15")]
+[Trait("Category", "CpuBound")]
 public sealed class DeliveryProperties(ITestOutputHelper output)
 {
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(50);

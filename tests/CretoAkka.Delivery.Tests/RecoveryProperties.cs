@@ -2,6 +2,7 @@ namespace CretoAkka.Delivery.Tests;
 
 /// <summary>What the circuits tell the application during overlapping outages, and after them.</summary>
 [Trait("Decision", "D13")]
+[Trait("Category", "CpuBound")]
 public sealed class RecoveryProperties
 {
     [Fact]

@@ -21,8 +21,15 @@ public sealed class TextsTests
     {
         var commands = WorkingCopy.Read(".ci/run").Split('\n')
             .Where(line => line.Contains("dotnet test", StringComparison.Ordinal))
-            .Select(line => line.Split('|')[0].Replace("2>&1", "", StringComparison.Ordinal).Trim());
+            .Select(line => line.Split('|')[0].Replace("2>&1", "", StringComparison.Ordinal).Trim(' ', '\\'));
 
-        Assert.Equal([TestCommand, $"{TestCommand} --no-build -m:1"], commands);
+        // The two filters of the long run must together select every test that is not manual.
+        Assert.Equal(
+            [
+                TestCommand,
+                $"nice -n 10 {TestCommand} --no-build -m:1 --filter 'Category=CpuBound&Category!=Manual'",
+                $"{TestCommand} --no-build -m:1 --filter 'Category!=CpuBound&Category!=Manual'",
+            ],
+            commands);
     }
 }

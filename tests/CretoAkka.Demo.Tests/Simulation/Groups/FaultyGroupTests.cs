@@ -3,6 +3,7 @@ using static CretoAkka.Simulation.Tests.Groups.SimulatedGroup;
 
 namespace CretoAkka.Simulation.Tests.Groups;
 
+[Trait("Category", "CpuBound")]
 public sealed class FaultyGroupTests
 {
     [Theory]

@@ -10,6 +10,7 @@ namespace CretoAkka.Simulation.Tests.Groups;
 
 /// <summary>Random faults by a seed in the test's name. Afterwards every request is answered, and all replicas have one state.</summary>
 [Trait("Category", "Long")]
+[Trait("Category", "CpuBound")]
 public sealed class GroupProperties(ITestOutputHelper output)
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);

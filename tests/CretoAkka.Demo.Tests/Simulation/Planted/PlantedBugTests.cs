@@ -3,6 +3,7 @@ using Xunit.Abstractions;
 namespace CretoAkka.Simulation.Tests.Planted;
 
 /// <summary>Each bug is found within a hundred runs. Without one there is nothing to find.</summary>
+[Trait("Category", "CpuBound")]
 public sealed class PlantedBugTests(ITestOutputHelper output)
 {
     private const int Most = 100;

@@ -4,6 +4,7 @@ namespace CretoAkka.Simulation.Tests.Returns;
 
 /// <summary>Members lose one of them, and get it back.</summary>
 [Trait("Decision", "D24")]
+[Trait("Category", "CpuBound")]
 public sealed class ReturnTests
 {
     // The last turn comes 1.5 s after the first sign of the peer. The rest is for the probes themselves.

@@ -4,6 +4,7 @@ using CretoAkka.Simulation.Runs;
 namespace CretoAkka.Simulation.Tests.Runs;
 
 [Trait("Category", "Long")]
+[Trait("Category", "CpuBound")]
 public sealed class FailureReportTests
 {
     // Who never gives a primary up waits for ever for one that is gone: some run of a few has such a primary.

@@ -2,6 +2,7 @@ using CretoAkka.Simulation.Runs;
 
 namespace CretoAkka.Simulation.Tests.Runs;
 
+[Trait("Category", "CpuBound")]
 public sealed class RepeatTests
 {
     [Fact]

@@ -8,6 +8,7 @@ namespace CretoAkka.Simulation.Tests.Runs;
 
 /// <summary>Many runs on all processors. The first that breaks a rule is reported with its shortest schedule.</summary>
 [Trait("Category", "Long")]
+[Trait("Category", "CpuBound")]
 public sealed class SeedTests(ITestOutputHelper output)
 {
     private static readonly ParallelOptions Processors = new() { MaxDegreeOfParallelism = Environment.ProcessorCount };

@@ -5,6 +5,7 @@ using CretoAkka.Simulation.Runs;
 namespace CretoAkka.Simulation.Tests.Runs;
 
 [Trait("Category", "Long")]
+[Trait("Category", "CpuBound")]
 public sealed class ShrinkerTests
 {
     // Nobody is answered where everybody is cut off for ever: that is what is left of a schedule of many events.

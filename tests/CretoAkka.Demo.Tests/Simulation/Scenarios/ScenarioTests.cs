@@ -7,6 +7,7 @@ namespace CretoAkka.Simulation.Tests.Scenarios;
 /// golden file and run again: it is written anew, and the test fails once so that somebody reads it.
 /// </summary>
 [Trait("Category", "Long")]
+[Trait("Category", "CpuBound")]
 public sealed class ScenarioTests
 {
     private static readonly string Folder = WorkingCopy.PathOf("tests/CretoAkka.Demo.Tests/Simulation/Scenarios");

@@ -4,6 +4,7 @@ using Xunit.Abstractions;
 namespace CretoAkka.Simulation.Tests.Scenarios;
 
 /// <summary>Each scenario is a trap: a replica that makes the mistake it is about breaks a rule there.</summary>
+[Trait("Category", "CpuBound")]
 public sealed class TrapTests(ITestOutputHelper output)
 {
     private static Dictionary<string, PlantedBug> Traps => new()
