@@ -62,7 +62,8 @@ internal sealed class CallOverheadCases
         };
 
         yield return new Comparison(
-            "call-share/failure-to-success", "a call that fails", Workload.Sync("a failure", Fail), Workload.Sync("a success", Succeed), 2.9);
+            "call-share/failure-to-success", "a call that fails", Workload.Sync("a failure", Fail),
+            Workload.Sync("a success", Succeed), 2.9);
     }
 
     private IEnumerable<Comparison> OfManyCallers()
@@ -74,7 +75,8 @@ internal sealed class CallOverheadCases
         yield return Row("contention/many-peers", each, locks, 1.9);
         yield return Row("contention/one-to-many", one, each, 1.0);
 
-        Comparison Row(string name, Workload ours, Workload theirs, double recorded) => new(name, ours.Name, ours, theirs, recorded)
+        Comparison Row(string name, Workload ours, Workload theirs, double recorded) =>
+            new(name, ours.Name, ours, theirs, recorded)
         {
             Times = ManyCalls,
             IsWarmedUp = true,

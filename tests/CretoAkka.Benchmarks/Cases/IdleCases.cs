@@ -23,7 +23,7 @@ internal static class IdleCases
         yield return Row("idle/10-peers", "the same with 10 peers", few, plain, null);
         // The ratio is 1 if the cost grows linearly with the peers, and 2 if it grows quadratically.
         var twice = Workload.Custom("2,000 idle peers", _ => CpuTimeWithSessions(2 * Many));
-        yield return Row("idle/growth", "CPU time of 2,000 idle peers, relative to twice that of 1,000", twice, many, 1.4) with
+        yield return Row("idle/growth", "CPU time per idle peer among 2,000", twice, many, 1.4) with
         {
             Bare = few,
             Bound = 1.75,

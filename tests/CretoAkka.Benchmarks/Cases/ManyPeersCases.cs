@@ -19,7 +19,8 @@ internal sealed class ManyPeersCases : IAsyncDisposable
     private readonly ActorSystem _plain = MeasuredNode.QuietSystem("plain");
     private readonly Dictionary<MeasuredNode, CallCount> _counts;
 
-    public ManyPeersCases() => _counts = new[] { _few, _many, _huge }.ToDictionary(node => node, node => new CallCount(node.Circuits));
+    public ManyPeersCases() =>
+        _counts = new[] { _few, _many, _huge }.ToDictionary(node => node, node => new CallCount(node.Circuits));
 
     public IEnumerable<Comparison> All()
     {

@@ -35,18 +35,19 @@ internal static class MemoryCases
     public static IEnumerable<Comparison> All() =>
     [
         Row("memory/peer", "a peer that only gets calls", Peers, peers => PerPeer(peers, None), 1.9),
-        Row("memory/six-metrics", "with the six core metrics, scraped", Peers, peers => PerPeer(peers, CoreMetrics), 3.4),
-        Row("memory/all-metrics", "with all metrics, scraped", Peers, peers => PerPeer(peers, EveryMetric), 9.8),
+        Row("memory/six-metrics", "with the six core metrics", Peers, peers => PerPeer(peers, CoreMetrics), 3.4),
+        Row("memory/all-metrics", "with all metrics", Peers, peers => PerPeer(peers, EveryMetric), 9.8),
         Row("memory/session", "a peer with a session, without metrics", FewerPeers, PerSession, 6.6),
     ];
 
     /// <summary>Measures 1,000 peers with the default export, in which only some peers have all metrics.</summary>
     public static IEnumerable<Comparison> ByDefault() =>
     [
-        Row("scrape/memory", "with the default export, scraped", FewerPeers, peers => PerPeer(peers, selected: null), 3.7),
+        Row("scrape/memory", "with the default export", FewerPeers, peers => PerPeer(peers, selected: null), 3.7),
     ];
 
-    private static Comparison Row(string name, string what, int peers, Func<int, Task<double>> measure, double recorded) =>
+    private static Comparison Row(
+        string name, string what, int peers, Func<int, Task<double>> measure, double recorded) =>
         new(name, what, Workload.Custom("a peer", measure), Target, recorded)
         {
             Bound = recorded * Tolerance,
@@ -100,7 +101,8 @@ internal static class MemoryCases
         for (var poll = 0; poll < MaxPolls && PreviousSystem.IsAlive; poll++)
         {
             await Task.Factory.StartNew(
-                static () => GC.Collect(), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+                static () => GC.Collect(), CancellationToken.None, TaskCreationOptions.LongRunning,
+                TaskScheduler.Default);
         }
     }
 

@@ -5,7 +5,9 @@ using CretoAkka.Configuration;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>Two nodes in one process. Each node appears to the other as many different peers, each with a session.</summary>
+/// <summary>
+/// Two nodes in one process. Each node appears to the other as many different peers, each with a session.
+/// </summary>
 internal sealed class NodePair : IAsyncDisposable
 {
     private const int MaxPeers = 4_000;

@@ -82,7 +82,8 @@ internal sealed class RemoteCases : IAsyncDisposable
         const int Few = Ahead / 70;
         var message = Proposal.Of(70_000);
         return [new(
-            "remote/70kb", "70 KB to another node, acknowledged", Session(message, Few), TellWithSameSerializer(message, Few), 1.4)];
+            "remote/70kb", "70 KB to another node, acknowledged", Session(message, Few),
+            TellWithSameSerializer(message, Few), 1.4)];
     }
 
     private Comparison[] Of100KB()
@@ -92,7 +93,10 @@ internal sealed class RemoteCases : IAsyncDisposable
         var (session, bare) = (Session(message, Few), TellWithSameSerializer(message, Few));
         return
         [
-            new("remote/100kb", "100 KB to another node, acknowledged", session, bare, 0.76) { Check = CheckAllDelivered },
+            new("remote/100kb", "100 KB to another node, acknowledged", session, bare, 0.76)
+            {
+                Check = CheckAllDelivered,
+            },
             new("remote/100kb-socket", "100 KB through a session over a socket", OverSocket(message, Few), bare, 0.43),
         ];
     }
@@ -100,7 +104,8 @@ internal sealed class RemoteCases : IAsyncDisposable
     private Comparison[] OneAtATime()
     {
         var message = Proposal.Of(100);
-        var bare = OneByOne("Akka.Remote, the same serializer", () => _protobuf.Target.Tell(message, ActorRefs.NoSender));
+        var bare = OneByOne("Akka.Remote, the same serializer",
+            () => _protobuf.Target.Tell(message, ActorRefs.NoSender));
         var session = OneByOne("through a session", () => Send(message));
         var socket = OneByOne("over a socket", () => _socket.Circuits.Send(_socket.Peer, message), _socket);
         var batches = OneByOne("without a session", () => _protobuf.Packer.Tell(message, ActorRefs.NoSender));
@@ -119,7 +124,8 @@ internal sealed class RemoteCases : IAsyncDisposable
         await _socket.DisposeAsync();
     }
 
-    private Workload TellWithDefaultSerializer(Proposal message) => Bare("Akka.Remote, default serializer", _default, message);
+    private Workload TellWithDefaultSerializer(Proposal message) =>
+        Bare("Akka.Remote, default serializer", _default, message);
 
     private Workload TellWithSameSerializer(Proposal message, int? ahead = null) =>
         Bare("Akka.Remote, the same serializer", _protobuf, message, ahead);

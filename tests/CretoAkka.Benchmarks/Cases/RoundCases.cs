@@ -30,7 +30,8 @@ internal sealed class RoundCases : IAsyncDisposable
         ("-records", ThroughCircuits | DefaultSerializer, Tell | DefaultSerializer),
         ("-records-sockets", ThroughCircuits | OnSockets | DefaultSerializer, Tell | DefaultSerializer),
         ("-records-tell-sockets", Tell | OnSockets | DefaultSerializer, Tell | DefaultSerializer),
-        ("-records-both-sockets", ThroughCircuits | OnSockets | DefaultSerializer, Tell | OnSockets | DefaultSerializer),
+        ("-records-both-sockets", ThroughCircuits | OnSockets | DefaultSerializer,
+            Tell | OnSockets | DefaultSerializer),
     ];
 
     private readonly Dictionary<RoundSide, RoundProcess> _processes = [];

@@ -17,7 +17,8 @@ internal static class SingleThreadLoop
         _continuations ??= new();
         var task = method();
         while (!task.IsCompleted)
-            _continuations.Dequeue()(); // Throws if a continuation has left this thread, which would distort the measurement.
+            // Throws if a continuation has left this thread, which would distort the measurement.
+            _continuations.Dequeue()();
         task.GetAwaiter().GetResult();
     }
 

@@ -30,9 +30,11 @@ internal sealed class TransportCases(RemotePair sockets, RemotePair dotNetty) : 
     private Comparison Row(string name, int bytes, int ahead)
     {
         var message = Proposal.Of(bytes);
-        return new($"transport/{name}", $"messages of {bytes} bytes, on sockets", On("sockets", sockets), On("DotNetty", dotNetty), Recorded);
+        return new($"transport/{name}", $"messages of {bytes} bytes, on sockets", On("sockets", sockets),
+            On("DotNetty", dotNetty), Recorded);
 
         Workload On(string transport, RemotePair pair) => Workload.Async(
-            $"circuits on {transport}", times => pair.Arrivals.SendAll(times, _ => pair.Circuits.Send(pair.Peer, message), ahead));
+            $"circuits on {transport}",
+            times => pair.Arrivals.SendAll(times, _ => pair.Circuits.Send(pair.Peer, message), ahead));
     }
 }

@@ -17,8 +17,8 @@ internal static class RatioReport
         $"[{Number(result.Low)}, {Number(result.High)}]",
         result.Recorded is { } recorded ? Number(recorded) : "-",
         result.Bound is { } bound ? "<= " + Number(bound) : "-",
-        Custom(result.Ours, result.Unit),
-        Custom(result.Theirs, result.Unit),
+        WithUnit(result.Ours, result.Unit),
+        WithUnit(result.Theirs, result.Unit),
         Bytes(result, result.OursBytes),
         Bytes(result, result.TheirsBytes),
         $"{Verdict(result)}{result.What}, against {result.Against}");
@@ -46,10 +46,12 @@ internal static class RatioReport
 
     private static string Number(double value) => value.ToString("0.0####", CultureInfo.InvariantCulture);
 
-    private static string Custom(double value, string unit) =>
+    private static string WithUnit(double value, string unit) =>
         string.Create(CultureInfo.InvariantCulture, $"{value:0.0} {unit}");
 
     // Quorum rounds run in other processes, so their allocations are reported in separate rows.
     private static string Bytes(RatioResult result, double value) =>
-        result.Name.StartsWith("round/", StringComparison.Ordinal) ? "-" : value.ToString("0 B", CultureInfo.InvariantCulture);
+        result.Name.StartsWith("round/", StringComparison.Ordinal)
+            ? "-"
+            : value.ToString("0 B", CultureInfo.InvariantCulture);
 }

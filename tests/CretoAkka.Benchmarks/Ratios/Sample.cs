@@ -3,7 +3,8 @@ using System.Diagnostics;
 namespace CretoAkka.Benchmarks.Ratios;
 
 /// <summary>
-/// One run of a <see cref="Workload"/>: its value, usually in nanoseconds, and its allocated bytes. Both are per operation.
+/// One run of a <see cref="Workload"/>: its value, usually in nanoseconds, and its allocated bytes. Both are per
+/// operation.
 /// </summary>
 internal readonly record struct Sample(double Value, double Bytes)
 {

@@ -26,7 +26,8 @@ internal sealed class FrameCounter : ITransportAdapterProvider
     {
         private readonly Transport _transport;
 
-        public Counting(Transport transport) => (_transport, System, Config) = (transport, transport.System, transport.Config);
+        public Counting(Transport transport) =>
+            (_transport, System, Config) = (transport, transport.System, transport.Config);
 
         public override string SchemeIdentifier => _transport.SchemeIdentifier;
 
@@ -42,7 +43,8 @@ internal sealed class FrameCounter : ITransportAdapterProvider
 
         public override bool IsResponsibleFor(Address remote) => _transport.IsResponsibleFor(remote);
 
-        public override async Task<AssociationHandle> Associate(Address remoteAddress) => new Handle(await _transport.Associate(remoteAddress));
+        public override async Task<AssociationHandle> Associate(Address remoteAddress) =>
+            new Handle(await _transport.Associate(remoteAddress));
 
         public override Task<bool> Shutdown() => _transport.Shutdown();
     }

@@ -64,7 +64,8 @@ internal sealed class RoundGroup(RoundShape shape, RoundSide side) : IAsyncDispo
     public async ValueTask DisposeAsync()
     {
         foreach (var system in _systems)
-            system.EventStream.SetLogLevel((Akka.Event.LogLevel)int.MaxValue); // Akka logs the end of a connection as an error.
+            // Akka logs the end of a connection as an error.
+            system.EventStream.SetLogLevel((Akka.Event.LogLevel)int.MaxValue);
         await Task.WhenAll(_systems.Select(system => system.Terminate()));
     }
 

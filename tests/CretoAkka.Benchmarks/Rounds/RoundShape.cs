@@ -24,10 +24,14 @@ internal sealed record RoundShape(string Name, string What, int Nodes, RoundPatt
     /// <summary>The number of rounds that a sender keeps in flight.</summary>
     public int InFlight { get; init; } = 1;
 
-    /// <summary>Whether the shape also runs with plain records, for which each side uses its default serializer.</summary>
+    /// <summary>
+    /// Whether the shape also runs with plain records, for which each side uses its default serializer.
+    /// </summary>
     public bool ComparesRecords { get; init; }
 
-    /// <summary>The bound for the time and CPU of circuits with plain records, relative to Tell. Both use DotNetty.</summary>
+    /// <summary>
+    /// The bound for the time and CPU of circuits with plain records, relative to Tell. Both use DotNetty.
+    /// </summary>
     public double? RecordsBound { get; init; }
 
     /// <summary>The recorded time and CPU of circuits on sockets, relative to Tell on DotNetty.</summary>

@@ -1,6 +1,8 @@
 namespace CretoAkka.Benchmarks.Rounds;
 
-/// <summary>How the messages of a round are sent. Without any flag: by plain Tell, on DotNetty, with Protobuf.</summary>
+/// <summary>
+/// How the messages of a round are sent. Without any flag: by plain Tell, on DotNetty, with Protobuf.
+/// </summary>
 [Flags]
 internal enum RoundSide
 {
