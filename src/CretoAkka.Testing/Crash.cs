@@ -6,31 +6,56 @@ using CretoAkka.Wire;
 namespace CretoAkka.Testing;
 
 /// <summary>
-/// Terminates an actor system without running the application's actors again. Akka's and the library's actors stop
-/// normally, so that the system releases its resources.
+/// Terminates an actor system without running the application's actors on the default dispatcher again. All other
+/// actors stop normally, so that the system releases its resources.
 /// </summary>
-internal static class Crash
+internal sealed class Crash(ExtendedActorSystem system)
 {
+    private readonly Dictionary<IRunnable, IActorRef> _owners = [];
+
     /// <summary>Begins the termination. Stopping the guardian directly skips the coordinated shutdown.</summary>
-    public static Task Terminate(ActorSystem system)
+    public Task Terminate()
     {
-        ((ExtendedActorSystem)system).Guardian.Stop();
+        system.Guardian.Stop();
         return system.WhenTerminated;
     }
 
-    /// <summary>
-    /// Call this method before running a mailbox of a crashed system. If the mailbox belongs to the application, its
-    /// actor is abandoned, so that the actor's parent does not wait for it to stop.
-    /// </summary>
-    /// <returns>True if the mailbox must not run.</returns>
-    public static bool TryAbandon(ActorSystem system, IRunnable mailbox)
+    /// <summary>Runs a mailbox of the default dispatcher, unless it belongs to the application.</summary>
+    public void Run(IRunnable mailbox)
     {
-        var root = ((ExtendedActorSystem)system).Provider.RootGuardian;
-        if (LiveActor.OwnerOf(mailbox, root) is not { } actor)
-            return true; // Its parent has been abandoned.
-        if (actor.Path.Elements is not ["user", var top, ..] || SupervisorName.Is(top))
-            return false;
-        LiveActor.Abandon(actor);
-        return true;
+        if (OwnerOf(mailbox) is not { } actor)
+            return; // The actor has stopped, or its parent has been abandoned.
+        if (actor.Path.Elements is ["user", var top, ..] && !SupervisorName.Is(top))
+            Abandon(actor);
+        else
+            mailbox.Run();
+    }
+
+    // The actor cannot stop its own children, so this method stops those that run on other dispatchers. The parent is
+    // told afterwards, so that the system does not terminate while they still run.
+    private void Abandon(IActorRef actor)
+    {
+        var stopped = LiveActor.Descendants(actor)
+            .Where(descendant => descendant.Dispatcher != Dispatchers.DefaultDispatcherId)
+            .Select(descendant => StopAsync(descendant.Actor));
+        _ = Task.WhenAll(stopped).ContinueWith(
+            _ => LiveActor.ReportStopped(actor), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously,
+            TaskScheduler.Default);
+    }
+
+    private Task<bool> StopAsync(IActorRef actor)
+    {
+        system.Stop(actor);
+        return actor.WatchAsync();
+    }
+
+    private IActorRef? OwnerOf(IRunnable mailbox)
+    {
+        if (!_owners.ContainsKey(mailbox))
+        {
+            foreach (var descendant in LiveActor.Descendants(system.Provider.RootGuardian))
+                _owners[descendant.Mailbox] = descendant.Actor;
+        }
+        return _owners.GetValueOrDefault(mailbox);
     }
 }

@@ -31,6 +31,7 @@ public sealed class VirtualNode : IDisposable
     private readonly VirtualNetwork _network;
     private readonly RecordingRef _logged;
     private RunningActors? _running;
+    private Crash? _crash;
     private TimeSpan _lag;
 
     internal VirtualNode(
@@ -115,7 +116,7 @@ public sealed class VirtualNode : IDisposable
     /// <summary>Whether the node was stopped or killed.</summary>
     public bool IsDead { get; private set; }
 
-    internal bool IsKilled { get; private set; }
+    internal bool IsKilled => _crash is not null;
 
     internal ProblemLog Problems { get; }
 
@@ -135,8 +136,9 @@ public sealed class VirtualNode : IDisposable
     /// </para>
     /// <para>
     /// With a <see cref="VirtualNetwork.Seed"/>, your actors on the default dispatcher never run again, not even their
-    /// <c>PostStop</c>, and no shutdown task runs. Tasks go on, actors on other dispatchers stop normally, and the
-    /// callbacks of <c>RegisterOnTermination</c> run. Without a seed, the whole actor system shuts down gracefully.
+    /// <c>PostStop</c>, and no shutdown task runs. Tasks go on. Actors on other dispatchers or under <c>/system</c>
+    /// stop normally, and then the callbacks of <c>RegisterOnTermination</c> run. Without a seed, the whole actor
+    /// system shuts down gracefully.
     /// </para>
     /// </remarks>
     /// <inheritdoc cref="Dispose" path="/exception"/>
@@ -144,7 +146,7 @@ public sealed class VirtualNode : IDisposable
     {
         if (IsDead)
             return;
-        IsKilled = true;
+        _crash = new((ExtendedActorSystem)System);
         IsPaused = false; // Otherwise messages would wait for its successor.
         Dispose();
         _network.Disconnect(Name);
@@ -158,7 +160,7 @@ public sealed class VirtualNode : IDisposable
             return;
         IsDead = true;
         var hasStopped = _network.Queue is { } queue
-            ? queue.TryTerminate(IsKilled ? () => Crash.Terminate(System) : System.Terminate, StopTimeout)
+            ? queue.TryTerminate(_crash is null ? System.Terminate : _crash.Terminate, StopTimeout)
             : System.Terminate().Wait(StopTimeout);
         if (!hasStopped)
             throw _network.Failure($"{Name} did not terminate.");
@@ -216,8 +218,10 @@ public sealed class VirtualNode : IDisposable
 
     private void RunMailbox(IRunnable mailbox)
     {
-        if (!IsKilled || !Crash.TryAbandon(System, mailbox))
+        if (_crash is null)
             mailbox.Run();
+        else
+            _crash.Run(mailbox);
     }
 
     private RecordingRef Record(Type type, Action<object>? onRecorded = null)

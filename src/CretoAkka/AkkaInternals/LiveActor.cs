@@ -41,26 +41,16 @@ internal sealed class LiveActor
         : ReferenceEquals(cell.Mailbox, mailbox) ? root
         : local.Children.Select(child => OwnerOf(mailbox, child)).FirstOrDefault(owner => owner is not null);
 
-    /// <summary>
-    /// Tells an actor's parent that the actor has stopped, and asks the actor's descendants to stop. The actor itself
-    /// does not need to run for this.
-    /// </summary>
-    public static void Abandon(IActorRef actor)
-    {
-        var local = (ActorRefWithCell)actor;
-        StopDescendants(local);
-        local.Parent.SendSystemMessage(
-            new DeathWatchNotification(actor, existenceConfirmed: true, addressTerminated: false));
+    /// <summary>Returns the descendants of a local actor that have a mailbox, each with its dispatcher's ID.</summary>
+    public static IEnumerable<(IActorRef Actor, IRunnable Mailbox, string Dispatcher)> Descendants(IActorRef parent) =>
+        ((ActorRefWithCell)parent).Children.OfType<ActorRefWithCell>().SelectMany(
+            child => child.Underlying is ActorCell { Mailbox: { } mailbox } cell
+                ? Descendants(child).Prepend((child, mailbox, cell.Dispatcher.Id))
+                : []);
 
-        static void StopDescendants(ActorRefWithCell parent)
-        {
-            foreach (var child in parent.Children.OfType<ActorRefWithCell>())
-            {
-                child.Stop();
-                StopDescendants(child);
-            }
-        }
-    }
+    /// <summary>Tells the parent of a local actor that the actor has stopped, without running the actor.</summary>
+    public static void ReportStopped(IActorRef actor) => ((ActorRefWithCell)actor).Parent.SendSystemMessage(
+        new DeathWatchNotification(actor, existenceConfirmed: true, addressTerminated: false));
 
     /// <summary>
     /// Captures a running actor. Returns null if the actor has stopped, or has no mailbox in this process.

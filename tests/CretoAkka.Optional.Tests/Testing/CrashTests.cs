@@ -90,9 +90,40 @@ public sealed class CrashTests : IDisposable
 
         node.Kill();
 
-        await Await.ThatAsync(() => _trace.Count >= 2, "both actors have stopped");
-        _network.Settle();
         Assert.Equal(["child PostStop", "parent PostStop"], _trace.Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_termination_callbacks_wait_for_a_busy_child_on_another_dispatcher()
+    {
+        using var disk = new SemaphoreSlim(0);
+        var node = _network.Start("a", replica: _ => Traced());
+        node.System.RegisterOnTermination(() => _trace.Enqueue("callback"));
+        node.Replica.Tell(Props.Create(() => new BusyActor(_trace, disk)).WithDispatcher("own"));
+        _network.Settle();
+        await Await.ThatAsync(() => _trace.Contains("writing"), "the child is busy");
+        var libraryStopped = node.Circuits.Supervisor.WatchAsync();
+
+        var kill = Task.Factory.StartNew(node.Kill, TaskCreationOptions.LongRunning);
+        await libraryStopped.WaitAsync(Await.Limit);
+        disk.Release();
+        await kill;
+
+        Assert.Equal(["PreStart", "writing", "written", "callback"], _trace);
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void A_node_with_twenty_thousand_actors_can_be_killed()
+    {
+        var node = _network.Start("a");
+        for (var i = 0; i < 20_000; i++)
+            node.System.ActorOf(Props.Empty);
+        _network.Settle();
+
+        node.Kill();
+
+        Assert.True(node.System.WhenTerminated.IsCompletedSuccessfully);
     }
 
     [Fact]
@@ -140,6 +171,16 @@ public sealed class CrashTests : IDisposable
             _trace.Enqueue("shutdown task");
             return Task.FromResult(Done.Instance);
         });
+
+    private sealed class BusyActor(ConcurrentQueue<string> trace, SemaphoreSlim disk) : ReceiveActor
+    {
+        protected override void PreStart()
+        {
+            trace.Enqueue("writing");
+            disk.Wait(Await.Limit);
+            trace.Enqueue("written");
+        }
+    }
 
     private sealed class TracedActor : ReceiveActor
     {
