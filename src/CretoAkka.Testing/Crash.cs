@@ -11,11 +11,16 @@ namespace CretoAkka.Testing;
 /// </summary>
 internal sealed class Crash(ExtendedActorSystem system)
 {
-    private readonly Dictionary<IRunnable, IActorRef> _owners = [];
+    // Abandoning an actor can involve other threads. It waits for Terminate, because the other nodes are idle by then,
+    // and so their history does not depend on those threads.
+    private readonly List<IActorRef> _toAbandon = [];
+    private bool _isTerminating;
 
     /// <summary>Begins the termination. Stopping the guardian directly skips the coordinated shutdown.</summary>
     public Task Terminate()
     {
+        _isTerminating = true;
+        _toAbandon.ForEach(Abandon);
         system.Guardian.Stop();
         return system.WhenTerminated;
     }
@@ -23,13 +28,16 @@ internal sealed class Crash(ExtendedActorSystem system)
     /// <summary>Runs a mailbox of the default dispatcher, unless it belongs to the application.</summary>
     public void Run(IRunnable mailbox)
     {
-        if (OwnerOf(mailbox) is not { } actor)
-            return; // The actor has stopped, or its parent has been abandoned.
-        if (actor.Path.Elements is ["user", var top, ..] && !SupervisorName.Is(top))
+        if (LiveActor.OwnerOf(mailbox) is not { } actor || !IsOfApplication(actor))
+            mailbox.Run();
+        else if (_isTerminating)
             Abandon(actor);
         else
-            mailbox.Run();
+            _toAbandon.Add(actor);
     }
+
+    private static bool IsOfApplication(IActorRef actor) =>
+        actor.Path.Elements is ["user", var top, ..] && !SupervisorName.Is(top);
 
     // The actor cannot stop its own children, so this method stops those that run on other dispatchers. The parent is
     // told afterwards, so that the system does not terminate while they still run.
@@ -47,15 +55,5 @@ internal sealed class Crash(ExtendedActorSystem system)
     {
         system.Stop(actor);
         return actor.WatchAsync();
-    }
-
-    private IActorRef? OwnerOf(IRunnable mailbox)
-    {
-        if (!_owners.ContainsKey(mailbox))
-        {
-            foreach (var descendant in LiveActor.Descendants(system.Provider.RootGuardian))
-                _owners[descendant.Mailbox] = descendant.Actor;
-        }
-        return _owners.GetValueOrDefault(mailbox);
     }
 }

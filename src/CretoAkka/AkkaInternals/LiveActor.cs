@@ -41,12 +41,14 @@ internal sealed class LiveActor
         : ReferenceEquals(cell.Mailbox, mailbox) ? root
         : local.Children.Select(child => OwnerOf(mailbox, child)).FirstOrDefault(owner => owner is not null);
 
-    /// <summary>Returns the descendants of a local actor that have a mailbox, each with its dispatcher's ID.</summary>
-    public static IEnumerable<(IActorRef Actor, IRunnable Mailbox, string Dispatcher)> Descendants(IActorRef parent) =>
+    /// <summary>Returns the owner of a mailbox, even if its parent does not list it yet.</summary>
+    /// <remarks>Only the test kit calls this, so <see cref="PrivateMembers"/> does not check its accessor.</remarks>
+    public static IActorRef? OwnerOf(IRunnable mailbox) => mailbox is Mailbox own ? CellOf(own)?.Self : null;
+
+    /// <summary>Returns the descendants of a local actor that have started, each with its dispatcher's ID.</summary>
+    public static IEnumerable<(IActorRef Actor, string Dispatcher)> Descendants(IActorRef parent) =>
         ((ActorRefWithCell)parent).Children.OfType<ActorRefWithCell>().SelectMany(
-            child => child.Underlying is ActorCell { Mailbox: { } mailbox } cell
-                ? Descendants(child).Prepend((child, mailbox, cell.Dispatcher.Id))
-                : []);
+            child => child.Underlying is ActorCell cell ? Descendants(child).Prepend((child, cell.Dispatcher.Id)) : []);
 
     /// <summary>Tells the parent of a local actor that the actor has stopped, without running the actor.</summary>
     public static void ReportStopped(IActorRef actor) => ((ActorRefWithCell)actor).Parent.SendSystemMessage(
@@ -76,4 +78,7 @@ internal sealed class LiveActor
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = PrivateMembers.EnvelopeNumber)]
     private static extern int EnvelopeNumber(ActorCell cell);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_Actor")]
+    private static extern ActorCell? CellOf(Mailbox mailbox);
 }

@@ -96,20 +96,14 @@ public sealed class CrashTests : IDisposable
     [Fact]
     public async Task The_termination_callbacks_wait_for_a_busy_child_on_another_dispatcher()
     {
-        using var disk = new SemaphoreSlim(0);
-        var node = _network.Start("a", replica: _ => Traced());
+        var node = _network.Start("a");
         node.System.RegisterOnTermination(() => _trace.Enqueue("callback"));
-        node.Replica.Tell(Props.Create(() => new BusyActor(_trace, disk)).WithDispatcher("own"));
-        _network.Settle();
-        await Await.ThatAsync(() => _trace.Contains("writing"), "the child is busy");
-        var libraryStopped = node.Circuits.Supervisor.WatchAsync();
+        var guardian = (ActorRefWithCell)((ExtendedActorSystem)node.System).Guardian;
 
-        var kill = Task.Factory.StartNew(node.Kill, TaskCreationOptions.LongRunning);
-        await libraryStopped.WaitAsync(Await.Limit);
-        disk.Release();
-        await kill;
+        await KillWhileAChildIsBusyAsync(
+            node, child => _trace.Enqueue(guardian.Children.Contains(child.Parent) ? "written" : "not awaited"));
 
-        Assert.Equal(["PreStart", "writing", "written", "callback"], _trace);
+        Assert.Equal(["written", "callback"], _trace);
     }
 
     [Fact]
@@ -172,14 +166,28 @@ public sealed class CrashTests : IDisposable
             return Task.FromResult(Done.Instance);
         });
 
-    private sealed class BusyActor(ConcurrentQueue<string> trace, SemaphoreSlim disk) : ReceiveActor
+    // The child runs on its own dispatcher, and finishes its work only when the kill has stopped the library's actors.
+    private async Task KillWhileAChildIsBusyAsync(VirtualNode node, Action<IActorContext> finish)
     {
-        protected override void PreStart()
+        var isBusy = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var libraryStopped = node.Circuits.Supervisor.WatchAsync();
+        Action<IActorContext> work = context =>
         {
-            trace.Enqueue("writing");
-            disk.Wait(Await.Limit);
-            trace.Enqueue("written");
-        }
+            isBusy.SetResult();
+            libraryStopped.Wait(Await.Limit);
+            finish(context);
+        };
+        var child = Props.Create(() => new RunsAtStart(work)).WithDispatcher("own");
+        Action<IActorContext> createChild = context => context.ActorOf(child);
+        node.System.ActorOf(Props.Create(() => new RunsAtStart(createChild)));
+        _network.Settle();
+        await isBusy.Task.WaitAsync(Await.Limit);
+        node.Kill();
+    }
+
+    private sealed class RunsAtStart(Action<IActorContext> action) : ReceiveActor
+    {
+        protected override void PreStart() => action(Context);
     }
 
     private sealed class TracedActor : ReceiveActor
