@@ -50,6 +50,10 @@ internal static class IdleCases
     private static async Task<double> CpuTimeWithHeartbeats(int peers)
     {
         ActorSystem[] nodes = [MeasuredNode.QuietSystem("a"), MeasuredNode.QuietSystem("b")];
+        // Akka's scheduler starts with its first timer. If many actors set that timer at once, they block the thread
+        // pool, which the scheduler needs in order to start.
+        foreach (var node in nodes)
+            node.Scheduler.Advanced.ScheduleOnce(TimeSpan.Zero, static () => { });
         for (var i = 0; i < peers; i++)
         {
             var pair = Array.ConvertAll(nodes, node => node.ActorOf(Props.Create(() => new Heartbeats())));
