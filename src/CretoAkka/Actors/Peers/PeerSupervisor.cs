@@ -227,8 +227,9 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
             _log.Info("Messages from {Peer} are refused until a node of that name is up in Akka.Cluster", peer);
         else
             _log.Warning(
-                "Messages from {Peer} are dropped: it is no member, and the limit on unknown peers is reached. Add "
-                + "it as a peer, or raise creto.quorum.max-unknown-peers or creto.circuit-breaker.max-peers",
+                "Messages from {Peer} are dropped: it is no member, and the limit on unknown peers is reached. It "
+                + "may be a member, even the leader, that joined while this node was away. Add it as a peer, or raise "
+                + "creto.quorum.max-unknown-peers or creto.circuit-breaker.max-peers",
                 peer);
     }
 
