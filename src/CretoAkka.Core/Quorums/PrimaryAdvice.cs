@@ -10,7 +10,7 @@ namespace CretoAkka.Core.Quorums;
 /// <remarks>
 /// <para>
 /// The advice is given while this node suspects the primary, and enough other members report the same suspicion. The
-/// primary's own report does not count.
+/// primary's own report does not count. A node that is not a member gets no advice.
 /// </para>
 /// <para>
 /// With Byzantine faults, the reporters must weigh more than f, so the faulty members alone cannot trigger the advice.
@@ -98,7 +98,7 @@ public sealed class PrimaryAdvice
     /// <param name="now">The current monotonic time.</param>
     public bool Stands(TimeSpan now)
     {
-        if (!IsSuspectedHere || Membership is not { } members)
+        if (!IsSuspectedHere || Membership is not { IsLearner: false } members)
             return false;
         var weight = Int128.Zero;
         foreach (var (author, report) in _reports)

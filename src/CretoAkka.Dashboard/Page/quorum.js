@@ -58,7 +58,7 @@ export class QuorumLine {
     const mark = el("i", { class: "mark" });
     mark.style.left = `${(100 * quorum.quorum) / quorum.total}%`;
     this.bar.append(
-      block(own, "self"),
+      ...(own > 0 ? [block(own, "self")] : []),
       ...reached.map((c) => block(c.weight, "closed")),
       ...others.map((c) => block(c.weight, positionOf(c).tone)),
       ...(away > 0 ? [block(away, "open")] : []),

@@ -60,14 +60,14 @@ public class QuorumRuleTests
         Assert.Throws<ArgumentOutOfRangeException>(() => QuorumRule.Of(FaultModel.Crash, 0));
 
     [Fact]
-    public void A_membership_without_this_node_or_with_a_zero_weight_is_refused()
+    public void A_membership_without_members_or_with_a_zero_weight_is_refused()
     {
         var weights = new Dictionary<string, long> { ["a"] = 1, ["b"] = 0 };
 
-        var absent = Assert.Throws<ArgumentException>(() => new Membership(1, "c", weights, FaultModel.Crash));
+        var empty = Assert.Throws<ArgumentException>(() => new Membership(1, "c", new Dictionary<string, long>(), FaultModel.Crash));
         var weightless = Assert.Throws<ArgumentException>(() => new Membership(1, "a", weights, FaultModel.Crash));
 
-        Assert.Contains("'c'", absent.Message, StringComparison.Ordinal);
+        Assert.Contains("at least one member", empty.Message, StringComparison.Ordinal);
         Assert.Contains("'b'", weightless.Message, StringComparison.Ordinal);
     }
 }

@@ -155,7 +155,7 @@ public class BudgetSpec : CircuitTestKit
         Assert.Equal((CircuitState.Closed, true), StateOf(Node2));
         Assert.Equal(CompletionReply.Stale, Circuits.Complete(permit, Outcome.Failure));
         Assert.Throws<ArgumentException>(() => Circuits.SetMembership(2, ["test", Node2]));
-        Assert.Throws<ArgumentException>(() => Circuits.SetMembership(3, [Node2]));
+        Assert.Throws<ArgumentException>(() => Circuits.SetMembership(3, []));
         Assert.Equal(2, Circuits.GetQuorum().Membership!.Epoch);
     }
 
