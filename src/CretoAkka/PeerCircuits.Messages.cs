@@ -144,8 +144,8 @@ public sealed partial class PeerCircuits
     /// sent later end the same way. Messages that have already left this node are not recalled.
     /// </summary>
     /// <param name="lane">
-    /// The lane: see <see cref="MessageTraits.Lane"/>. Each peer's queue tracks only the first 16 lanes that it sees,
-    /// and ignores watermarks for other lanes.
+    /// The lane: see <see cref="MessageTraits.Lane"/>. Each peer's queue tracks only the first 1,000 lanes that it
+    /// sees. Watermarks for other lanes are ignored, and the log warns once.
     /// </param>
     /// <param name="instance">
     /// The last instance that is no longer needed. A number at or below the current watermark changes nothing.
