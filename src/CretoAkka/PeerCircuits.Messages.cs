@@ -109,7 +109,7 @@ public sealed partial class PeerCircuits
 
     /// <summary>
     /// Sends a message to every peer that can receive messages: peers with an address or a connection, and peers that
-    /// are actors of this node.
+    /// are actors of this node. This node itself gets no copy, unless you have called <c>AddPeer(Self, actor)</c>.
     /// </summary>
     /// <param name="payload">The message. It must be immutable.</param>
     /// <param name="traits">

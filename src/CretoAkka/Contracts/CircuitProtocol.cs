@@ -358,8 +358,8 @@ public static class CircuitProtocol
     public sealed record Processed(PeerId Peer, long Number) : ICommand;
 
     /// <summary>
-    /// Sends a message to every peer that can receive messages, like <see cref="PeerCircuits.Broadcast"/>. Only
-    /// <see cref="PeerCircuits.Supervisor"/> handles this command.
+    /// Sends a message to every peer that can receive messages, like <see cref="PeerCircuits.Broadcast"/>. This node
+    /// gets no copy, unless it is its own peer. Only <see cref="PeerCircuits.Supervisor"/> handles this command.
     /// </summary>
     /// <param name="Payload">The message. It must be immutable.</param>
     /// <param name="Traits">

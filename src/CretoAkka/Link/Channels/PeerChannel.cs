@@ -484,7 +484,10 @@ internal sealed class PeerChannel
                 _gate, _node, policy, transport, Queue.Messages, _pace, probes, Drops, _anomalies, () => _inbound);
         }
         else
-            Plain = new(_gate, _node.Codec, transport, Queue.Messages, _pace, () => _owner.State);
+        {
+            var actors = new TargetFinder((ExtendedActorSystem)_owner.Context.System);
+            Plain = new(_gate, _node.Codec, transport, Queue.Messages, _pace, Drops, actors.Find, () => _owner.State);
+        }
         if (_owner.State != CircuitState.Closed)
             Enter(_owner.State, _gate.Circuit.Cause);
         ScheduleFlush();
