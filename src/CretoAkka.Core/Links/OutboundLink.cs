@@ -323,8 +323,8 @@ public sealed class OutboundLink<TItem, TPermit>
     }
 
     /// <summary>
-    /// Records that the peer sent something. If the circuit is open, this brings the next ping forward, at most once
-    /// per generation of the circuit.
+    /// Records that the peer sent something. If the link waits for the answer to a ping, this brings the next ping
+    /// forward, at most once per generation of the circuit.
     /// </summary>
     /// <param name="now">The current monotonic time.</param>
     public void Hear(TimeSpan now)
@@ -335,8 +335,8 @@ public sealed class OutboundLink<TItem, TPermit>
     }
 
     /// <summary>
-    /// Records a hint about the peer from another source, such as Akka.Remote. If the circuit is open, this brings the
-    /// next ping forward. A hint has no other effect.
+    /// Records a hint about the peer from another source, such as Akka.Remote. Unless the circuit is closed, this
+    /// brings the next ping forward. A hint has no other effect.
     /// </summary>
     /// <remarks>
     /// Each kind of hint (the peer may be back, or may be gone) brings a ping forward at most once per generation of
@@ -362,7 +362,7 @@ public sealed class OutboundLink<TItem, TPermit>
 
     /// <summary>
     /// Records that more than f members (the number that may be faulty) report that their circuits to the peer have
-    /// closed again. If this circuit is open, the next ping is sent after <see cref="IPeerWay{TItem}.Turn"/>.
+    /// closed again. Unless this circuit is closed, the next ping is sent after <see cref="IPeerWay{TItem}.Turn"/>.
     /// </summary>
     /// <remarks>Reports cause at most one early ping per <see cref="LinkPolicy.ProbeInterval"/>.</remarks>
     /// <param name="now">The current monotonic time.</param>
@@ -547,6 +547,7 @@ public sealed class OutboundLink<TItem, TPermit>
     {
         if (Active is null)
             Probe(now);
+        _pings.PingHalfOpenPeer(Nonce, now);
         if (Active is { } session)
             SendFrames(session, now);
         if (RateLimited is { } limited)
@@ -561,7 +562,7 @@ public sealed class OutboundLink<TItem, TPermit>
         if (_circuit.SendsForCalls && _outbox.Queue.Count > 0 && _outbox.Pace.NextTokenAt > now)
             limited = Times.Earliest(limited, _outbox.Pace.NextTokenAt);
         if (Active is not { } session)
-            return Times.Earliest(_pings.NextPing, limited);
+            return Times.Earliest(_pings.NextDue, limited);
         // Wake up for the drain rate limit only if a message can be sent. Otherwise Advance would not consume a token,
         // the wake-up time would stay in the past, and the owner would spin.
         var next = Times.Earliest(_markers.DueAt(session.MarkerDueAt(_circuit.Timeout)), limited);
