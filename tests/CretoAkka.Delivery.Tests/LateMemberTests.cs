@@ -50,6 +50,23 @@ public sealed class LateMemberTests : ThreeMembers
         Assert.Equal(CircuitState.Closed, State);
     }
 
+    [Theory]
+    [InlineData(3.1)]
+    [InlineData(20.1)]
+    [InlineData(48.1)]
+    public void A_member_is_reached_as_soon_as_it_gets_its_new_address(double delay)
+    {
+        Network.Start("a").Circuits.AddPeer("b", VirtualNode.AddressOf("old"));
+        Network.Start("b");
+        Send(7, 1);
+        Pass(delay);
+
+        A.Circuits.UpdatePeer("b", VirtualNode.AddressOf("b"));
+        Pass(0.1);
+
+        Assert.Equal([7], Numbers);
+    }
+
     private void StartMember(string name, bool isRaft, Func<VirtualNode, Props>? target = null)
     {
         var layers = isRaft ? CretoConfiguration.Reference.WithProfile("raft") : CretoConfiguration.Reference;

@@ -182,7 +182,10 @@ internal sealed class OutboundSession : IChannelSender
     public void OnMoved(string address, TimeSpan now)
     {
         if (_names.MoveTo(address))
+        {
             _link.ForgetPings(now);
+            _link.PingNow(now);
+        }
         if (_names.IsRefusing)
             _link.Hint(mayBeBack: true, now);
     }
