@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Configuration;
 using Akka.Event;
-using Akka.TestKit.Xunit2;
 using CretoAkka.Clustering;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Quorums;
@@ -11,39 +10,17 @@ namespace CretoAkka.Tests.Clustering;
 
 /// <summary>Three nodes of a real cluster on loopback.</summary>
 [Trait("Decision", "D19")]
-public sealed class ClusterSensorTests : TestKit
+public sealed class ClusterSensorTests : ClusterTest
 {
-    private const string Clustered = """
-        akka {
-          loglevel = ERROR
-          stdout-loglevel = OFF
-          actor.provider = cluster
-          remote.log-remote-lifecycle-events = off
-          remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
-          cluster {
-            gossip-interval = 200ms
-            leader-actions-interval = 200ms
-            periodic-tasks-initial-delay = 200ms
-            log-info = off
-            run-coordinated-shutdown-when-down = off
-          }
-          coordinated-shutdown.run-by-clr-shutdown-hook = off
-        }
-        """;
-
-    private static readonly TimeSpan Patience = Await.Limit;
-
-    private readonly List<ActorSystem> _systems = [];
-
     [Fact]
     public void Nodes_that_come_up_are_members_and_get_messages_and_a_node_that_has_left_is_neither()
     {
         var (a, b, c) = (Node("a"), Node("b"), Node("c"));
         var seed = Cluster.Get(a).SelfAddress;
-        foreach (var node in _systems)
+        foreach (var node in Systems)
             Cluster.Get(node).Join(seed);
 
-        foreach (var node in _systems)
+        foreach (var node in Systems)
             AwaitAssert(() => Assert.Equal(["a", "b", "c"], MembersOf(node)), Patience);
         var epoch = EpochOf(a);
         b.ActorOf(Props.Create(() => new Relay(TestActor)), "replica");
@@ -64,9 +41,9 @@ public sealed class ClusterSensorTests : TestKit
     public void A_member_that_was_downed_still_counts_and_one_that_leaves_in_order_does_not()
     {
         var (a, b, c, d) = (Node("a"), Node("b"), Node("c"), Node("d"));
-        foreach (var node in _systems)
+        foreach (var node in Systems)
             Cluster.Get(node).Join(Cluster.Get(a).SelfAddress);
-        foreach (var node in _systems)
+        foreach (var node in Systems)
             AwaitAssert(() => Assert.Equal(["a", "b", "c", "d"], MembersOf(node)), Patience);
 
         Cluster.Get(a).Down(Cluster.Get(d).SelfAddress);
@@ -86,7 +63,7 @@ public sealed class ClusterSensorTests : TestKit
     {
         var a = Node("a", more: "akka.loglevel = WARNING, akka.cluster.retry-unsuccessful-join-after = 2s");
         var (b, c) = (Node("b"), Node("c"));
-        foreach (var node in _systems)
+        foreach (var node in Systems)
             await Cluster.Get(node).JoinAsync(Cluster.Get(a).SelfAddress);
         await AwaitAssertAsync(() => Assert.Equal(["a", "b", "c"], MembersOf(a)), Patience);
         var warnings = CreateTestProbe();
@@ -142,7 +119,7 @@ public sealed class ClusterSensorTests : TestKit
         a.EventStream.Subscribe(warnings, typeof(Warning));
         Node("a");
 
-        foreach (var node in _systems)
+        foreach (var node in Systems)
             await Cluster.Get(node).JoinAsync(Cluster.Get(a).SelfAddress);
 
         await warnings.FishForMessageAsync<Warning>(w => w.ToString().Contains("is named a too", StringComparison.Ordinal), Patience);
@@ -153,7 +130,7 @@ public sealed class ClusterSensorTests : TestKit
     public void A_sensor_that_declares_no_members_adds_peers_and_leaves_the_membership_alone()
     {
         var (a, b) = (Node("a", declares: false), Node("b", declares: false));
-        foreach (var node in _systems)
+        foreach (var node in Systems)
             Cluster.Get(node).Join(Cluster.Get(a).SelfAddress);
 
         AwaitAssert(() => Assert.Equal(["b"], PeersOf(a)), Patience);
@@ -168,7 +145,7 @@ public sealed class ClusterSensorTests : TestKit
         // c says nothing to a, or a would know it by that.
         var (a, b, _) = (Node("a", declares: false, adds: false), Node("b"), Node("c", followsNobody: true));
         PeerCircuits.Get(a).AddPeer("b", Cluster.Get(b).SelfAddress + "/user/replica");
-        foreach (var node in _systems)
+        foreach (var node in Systems)
             Cluster.Get(node).Join(Cluster.Get(a).SelfAddress);
         AwaitAssert(() => Assert.Equal(["a", "c"], PeersOf(b)), Patience);
         AwaitAssert(() => Assert.Equal(3, Cluster.Get(a).State.Members.Count), Patience);
@@ -194,7 +171,7 @@ public sealed class ClusterSensorTests : TestKit
         // b declares no members either: it would be the only member, and treat a as a non-member.
         var (a, b) = (
             Node("a", declares: false, more: patient), Node("b", declares: false, followsNobody: true));
-        foreach (var node in _systems)
+        foreach (var node in Systems)
             Cluster.Get(node).Join(Cluster.Get(a).SelfAddress);
         AwaitAssert(() => Assert.Equal(["b"], PeersOf(a)), Patience);
         var circuits = PeerCircuits.Get(a);
@@ -216,7 +193,7 @@ public sealed class ClusterSensorTests : TestKit
     {
         const string bulk = "creto.instances.bulk { }";
         var (a, b) = (Node("a", declares: false, more: bulk), Node("b", declares: false, more: bulk));
-        foreach (var node in _systems)
+        foreach (var node in Systems)
         {
             ClusterSensor.Start(node, new ClusterSensorOptions
             {
@@ -240,7 +217,7 @@ public sealed class ClusterSensorTests : TestKit
     {
         var own = ConfigurationFactory.ParseString("creto.node = a, akka.loglevel = WARNING");
         var a = ActorSystem.Create("net", own.WithFallback(Clustered));
-        _systems.Add(a);
+        Systems.Add(a);
         var warnings = CreateTestProbe();
         a.EventStream.Subscribe(warnings, typeof(Warning));
         var usual = new ClusterSensorOptions();
@@ -268,11 +245,11 @@ public sealed class ClusterSensorTests : TestKit
     public async Task A_node_for_which_the_target_function_throws_is_a_member_but_no_peer()
     {
         var a = ActorSystem.Create("net", ConfigurationFactory.ParseString("creto.node = a").WithFallback(Clustered));
-        _systems.Add(a);
+        Systems.Add(a);
         ClusterSensor.Start(a, new ClusterSensorOptions { Target = static _ => throw new KeyNotFoundException() });
         Node("b");
 
-        foreach (var node in _systems)
+        foreach (var node in Systems)
             await Cluster.Get(node).JoinAsync(Cluster.Get(a).SelfAddress);
 
         await AwaitAssertAsync(() => Assert.Equal(["a", "b"], MembersOf(a)), Patience);
@@ -285,7 +262,7 @@ public sealed class ClusterSensorTests : TestKit
     {
         var (a, b) = (Node("a"), Node("b"));
         a.ActorOf(Props.Create(() => new Relay(TestActor)), "replica");
-        foreach (var node in _systems)
+        foreach (var node in Systems)
             await Cluster.Get(node).JoinAsync(Cluster.Get(a).SelfAddress);
         await AwaitAssertAsync(() => Assert.Equal((2, 2), (MembersOf(a).Count(), MembersOf(b).Count())), Patience);
         b.ActorOf(Props.Create(() => new Relay(TestActor)), "replica");
@@ -330,7 +307,7 @@ public sealed class ClusterSensorTests : TestKit
     public async Task A_sensor_that_starts_late_gives_an_address_to_the_nodes_that_have_already_sent_messages()
     {
         var a = ActorSystem.Create("net", ConfigurationFactory.ParseString("creto.node = a").WithFallback(Clustered));
-        _systems.Add(a);
+        Systems.Add(a);
         var circuits = PeerCircuits.Get(a);
         await GreetAsync(Node("b"), a);
 
@@ -358,7 +335,7 @@ public sealed class ClusterSensorTests : TestKit
     public async Task The_answers_to_a_new_process_do_not_go_to_its_predecessor_that_is_still_stopping()
     {
         var (a, old) = (Node("a", more: "creto.quorum.max-unknown-peers = 1"), Node("b"));
-        foreach (var node in _systems)
+        foreach (var node in Systems)
             await Cluster.Get(node).JoinAsync(Cluster.Get(a).SelfAddress);
         await AwaitAssertAsync(() => Assert.Equal(["a", "b"], MembersOf(a)), Patience);
         var goOn = new TaskCompletionSource<Akka.Done>();
@@ -484,48 +461,11 @@ public sealed class ClusterSensorTests : TestKit
         Assert.Empty(PeersOf(a));
     }
 
-    protected override void AfterAll()
-    {
-        foreach (var system in _systems)
-            Shutdown(system);
-        base.AfterAll();
-    }
-
-    // The node forms a cluster of its own, so that the test decides which events the other sensor sees, and when.
-    private async Task<Member> ReportUpAsync(ActorSystem node, ActorSystem to, int? upNumber = null)
-    {
-        var cluster = Cluster.Get(node);
-        await cluster.JoinAsync(cluster.SelfAddress);
-        await AwaitAssertAsync(() => Assert.Equal(MemberStatus.Up, cluster.SelfMember.Status), Patience);
-        await ReportAsync(new ClusterEvent.MemberUp(cluster.SelfMember.CopyUp(upNumber ?? _systems.IndexOf(node) + 1)), to);
-        return cluster.SelfMember;
-    }
-
-    private static async Task ReportAsync(object change, ActorSystem to)
-    {
-        var sensor = to.ActorSelection("/user/creto-cluster");
-        sensor.Tell(change);
-        await sensor.Ask<ActorIdentity>(new Identify(null), Patience);
-    }
-
-    // Sends a message as a node does that has heard of the other one first.
-    private async Task GreetAsync(ActorSystem from, ActorSystem to)
-    {
-        foreach (var node in new[] { from, to })
-            node.ActorOf(Props.Create(() => new Relay(TestActor)), "replica");
-        await from.ActorSelection("/user/creto-cluster").Ask<ActorIdentity>(new Identify(null), Patience);
-        await to.ActorSelection("/user/creto-cluster").Ask<ActorIdentity>(new Identify(null), Patience);
-        var (circuits, name) = (PeerCircuits.Get(from), PeerCircuits.Get(to).Self);
-        circuits.AddPeer(name, Cluster.Get(to).SelfAddress + "/user/replica");
-        circuits.Send(name, "greeting");
-        await ExpectMsgAsync("greeting", Patience);
-    }
-
     private async Task<List<string>> WarningsAtStartAsync(string more)
     {
         var config = ConfigurationFactory.ParseString(more + "\nakka.loglevel = WARNING").WithFallback(Clustered);
         var system = ActorSystem.Create("net", config);
-        _systems.Add(system);
+        Systems.Add(system);
         var warnings = CreateTestProbe();
         system.EventStream.Subscribe(warnings, typeof(Warning));
 
@@ -536,35 +476,5 @@ public sealed class ClusterSensorTests : TestKit
         while (said.LastOrDefault()?.Contains("the end", StringComparison.Ordinal) != true)
             said.Add((await warnings.ExpectMsgAsync<Warning>(Patience)).ToString());
         return said;
-    }
-
-    private ActorSystem Node(
-        string name, bool declares = true, bool followsNobody = false, string more = "", bool adds = true, TimeProvider? time = null)
-    {
-        var own = ConfigurationFactory.ParseString(
-            $$"""
-            akka.cluster.roles = ["creto-id:{{name}}"]
-            creto.node = {{name}}
-            {{more}}
-            """);
-        var setup = BootstrapSetup.Create().WithConfig(own.WithFallback(ConfigurationFactory.ParseString(Clustered)));
-        var system = ActorSystem.Create("net", setup.And(new PeerCircuitsSetup { Time = time ?? TimeProvider.System }));
-        _systems.Add(system);
-        var options = new ClusterSensorOptions { DeclaresMembers = declares, AddsPeers = adds };
-        ClusterSensor.Start(system, followsNobody ? options with { Name = static _ => null } : options);
-        return system;
-    }
-
-    private static IEnumerable<string> PeersOf(ActorSystem node) =>
-        PeerCircuits.Get(node).GetStats().Keys.Select(p => p.Value).Order(StringComparer.Ordinal);
-
-    private static IEnumerable<string> MembersOf(ActorSystem node, string instance = "") =>
-        (PeerCircuits.Get(node, instance).GetQuorum().Membership?.Weights.Keys ?? []).Order(StringComparer.Ordinal);
-
-    private static long EpochOf(ActorSystem node) => PeerCircuits.Get(node).GetQuorum().Membership!.Epoch;
-
-    private sealed class Relay : ReceiveActor
-    {
-        public Relay(IActorRef test) => ReceiveAny(m => test.Forward(m));
     }
 }
