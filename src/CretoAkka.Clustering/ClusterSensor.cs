@@ -10,8 +10,9 @@ public static class ClusterSensor
 
     /// <summary>
     /// Starts an actor that applies cluster events to the circuits. A node that comes up is added as a peer and member.
-    /// A node that has left is removed. If the cluster reports a node as unreachable or reachable again, the circuit
-    /// gets a hint (<see cref="Peers.PeerHint"/>), which never counts as a success or failure.
+    /// A node that has left is removed, unless the application has declared it as a member. If the cluster reports a
+    /// node as unreachable or reachable again, the circuit gets a hint (<see cref="Peers.PeerHint"/>), which never
+    /// counts as a success or failure.
     /// </summary>
     /// <remarks>
     /// A node that the cluster has downed may only be hanging, so it stays a peer and member, and your consensus

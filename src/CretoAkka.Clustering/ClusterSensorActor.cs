@@ -30,6 +30,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     private readonly Dictionary<Address, Member> _up = [];
     private readonly LeavingNodes _leaving;
     private readonly EarlyPeers _early;
+    private readonly AbsentMembers _absent;
 
     /// <summary>Returns the props of the actor.</summary>
     public static Props Props(PeerCircuits circuits, ClusterSensorOptions options) =>
@@ -40,7 +41,8 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     {
         (_circuits, _options) = (circuits, options);
         _table = new(_circuits.Self, _cluster.SelfAddress, NameOf);
-        _early = new(circuits, this);
+        _absent = new(circuits, options, this);
+        _early = new(circuits, _absent, this);
         _leaving = new(_early.RemoveUnlessRestarted, this);
         Receive<CurrentClusterState>(OnSnapshot);
         Receive<MemberUp>(m => OnMembersUp([m.Member]));
@@ -59,6 +61,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         Receive<LeavingNodes.StopIsOverdue>(m => _leaving.Remove(m.Address));
         Receive<PeerSupervisor.ClusterHello>(OnHello);
         Receive<EarlyPeers.Due>(m => _early.RemoveIfGone(m.Peer));
+        Receive<AbsentMembers.Due>(m => _absent.RemoveUnlessDeclared(m.Peer));
         Receive<ClusterShuttingDown>(_ => OnClusterShutdown());
     }
 
@@ -171,7 +174,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     // Two processes of one name would keep ending each other's session, and all answers would go to the older one.
     private bool MustWait(PeerId peer, Address address)
     {
-        if (_up.ContainsKey(address) || !_table.IsElsewhere(peer, address)
+        if (_up.ContainsKey(address) || !IsElsewhere(peer, address)
             || _circuits.Find(peer) is not { Reach: PeerReach.Reached } gate
             || gate.Peer.IsSilent(_circuits.Settings.Session.KeepAlive, gate.Now)) // Not every mode opens a circuit.
             return false;
@@ -179,6 +182,11 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
             _log.Info("Messages from a new process of {Peer} wait until it is up, or the old one has gone", peer);
         return true;
     }
+
+    // A declared member keeps the address of its old process after that has left the table.
+    private bool IsElsewhere(PeerId peer, Address address) => _table.IsElsewhere(peer, address)
+        || (_absent.IsDeclared(peer) && _table.At(address) != peer && _circuits.Find(peer)?.Peer.Address is { } kept
+            && ActorPath.Parse(kept).Address != address);
 
     private void AddEarly(Peer peer, ClusterNode node)
     {
@@ -210,10 +218,11 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
                 continue;
             changed = true;
             if (_options.AddsPeers && before is { } replaced)
-                _circuits.RemovePeer(replaced);
+                _absent.RemoveUnlessDeclared(replaced);
             if (_options.AddsPeers && _table.At(node.Address) is { } peer)
             {
                 _early.Forget(peer);
+                _absent.Forget(peer);
                 _withWaitingSuccessor.Remove(peer);
                 Add(peer, node, target => _circuits.AddPeer(peer, target));
             }
@@ -267,6 +276,8 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
             var retry = _cluster.Settings.RetryUnsuccessfulJoinAfter ?? _cluster.Settings.SeedNodeTimeout;
             Timers.StartSingleTimer(peer, new StillDown(peer), JoinAttempts * retry);
             _circuits.Hint(peer, PeerHint.MayBeGone);
+            if (_absent.IsDeclared(peer))
+                Leave(removed.Member.UniqueAddress, hasStopped: true); // It stays a peer while it is declared.
         }
     }
 

@@ -26,9 +26,13 @@ public sealed record ClusterSensorOptions
 
     /// <summary>
     /// Whether the cluster's nodes are declared as the members of the protocol. Each change begins a new epoch, and all
-    /// members have the same weight. Default: true. Cluster gossip is not authenticated, so if nodes may lie, set this
-    /// to false and declare the members with <see cref="PeerCircuits.SetMembership(long, IEnumerable{PeerId})"/>.
+    /// members have the same weight. Default: true.
     /// </summary>
+    /// <remarks>
+    /// If your protocol has its own list of members, or nodes may lie, set this to false and declare the members in the
+    /// settings or with <see cref="PeerCircuits.SetMembership(long, IEnumerable{PeerId})"/>. A declared member then
+    /// stays a peer while it is not in the cluster, and its messages wait for its next process.
+    /// </remarks>
     public bool DeclaresMembers { get; init; } = true;
 
     /// <summary>

@@ -9,7 +9,7 @@ namespace CretoAkka.Clustering;
 /// The peers that have their address from their own hello, because the cluster has not reported them as up yet. Used
 /// only by the sensor.
 /// </summary>
-internal sealed class EarlyPeers(PeerCircuits circuits, IWithTimers sensor)
+internal sealed class EarlyPeers(PeerCircuits circuits, AbsentMembers absent, IWithTimers sensor)
 {
     // The cluster never reports a node that stops before it is up. Such a peer is removed after this long a silence.
     private static readonly TimeSpan MaxSilence = TimeSpan.FromMinutes(2);
@@ -18,10 +18,11 @@ internal sealed class EarlyPeers(PeerCircuits circuits, IWithTimers sensor)
     private readonly Dictionary<PeerId, string> _addresses = [];
 
     /// <summary>Gives a peer an address, unless it has one from the cluster or the application.</summary>
-    /// <remarks>The peer still counts against <c>max-unknown-peers</c>.</remarks>
+    /// <remarks>The peer still counts against <c>max-unknown-peers</c>. A declared member is never moved.</remarks>
     public void Add(Peer peer, string address)
     {
-        if ((!peer.TakesMessages || Contains(peer)) && circuits.TrySetAddress(peer, address))
+        var mayMove = Contains(peer) && !absent.IsDeclared(peer.Id);
+        if ((!peer.TakesMessages || mayMove) && circuits.TrySetAddress(peer, address))
             Watch(peer.Id, address);
     }
 
@@ -32,7 +33,7 @@ internal sealed class EarlyPeers(PeerCircuits circuits, IWithTimers sensor)
             && origin.Address == left.Address && latest.Uid != left.Uid)
             Watch(peer, address);
         else
-            circuits.RemovePeer(peer);
+            absent.RemoveUnlessDeclared(peer);
     }
 
     /// <summary>Stops watching a peer, because the cluster has reported it.</summary>
@@ -47,7 +48,7 @@ internal sealed class EarlyPeers(PeerCircuits circuits, IWithTimers sensor)
         if (circuits.Find(peer) is not { } gate || !Contains(gate.Peer))
             Forget(peer);
         else if (gate.Reach != PeerReach.Reached && !WasHeardRecently(gate))
-            circuits.RemovePeer(peer);
+            absent.RemoveUnlessDeclared(peer);
     }
 
     private void Watch(PeerId peer, string address)

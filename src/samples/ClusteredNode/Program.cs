@@ -1,4 +1,4 @@
-// A node of an Akka.Cluster, which supplies its peers and members. Each node greets the others once a second. From the
+// One of three members, whose addresses come from an Akka.Cluster. Each node greets the others once a second. From the
 // root of the repository, in three terminals, with the numbers 1, 2 and 3:
 //
 //   dotnet run -c Release --project src/samples/ClusteredNode -- --node node-1 --port 2551
@@ -33,9 +33,11 @@ builder.Services.AddAkka("shop", akka => akka
     {
         options.Node = settings.GetValue("node", "node-1");
         options.Quorum.FaultModel = FaultModel.Crash;
+        foreach (var member in settings.GetValue("members", "node-1,node-2,node-3").Split(','))
+            options.Quorum.Members[member] = 1;
     })
     .WithActors((system, _) => system.ActorOf(Props.Create(() => new Replica()), "replica"))
-    .WithClusterSensor());
+    .WithClusterSensor(new() { DeclaresMembers = false }));
 builder.Services.AddHealthChecks().AddCircuitBreakers();
 await builder.Build().RunAsync();
 

@@ -62,7 +62,7 @@ public sealed class ClusteredNodeTests : IAsyncLifetime
         await _nodes[2].DisposeAsync();
         Restart(2);
 
-        await _nodes[2].ThatAsync(() => _nodes[2].Output.Any(line => line.Contains("Members of epoch", StringComparison.Ordinal)), "is up");
+        await _nodes[2].SaysAsync("Welcome from");
         await AllHearEachOtherAsync();
         Assert.DoesNotContain(_nodes.SelectMany(node => node.Output), IsAdviceToRestart);
     }
@@ -75,7 +75,7 @@ public sealed class ClusteredNodeTests : IAsyncLifetime
         Start(index, _ports.Where(port => port != _ports[index]), arguments);
 
     private void Start(int index, IEnumerable<int> seeds, params string[] arguments) => _nodes[index] = SampleProcess.Start(
-        "ClusteredNode", ["--node", $"node-{index}", "--port", $"{_ports[index]}", "--seeds", string.Join(',', seeds), .. arguments]);
+        "ClusteredNode", ["--node", $"node-{index + 1}", "--port", $"{_ports[index]}", "--seeds", string.Join(',', seeds), .. arguments]);
 
     private async Task AllHearEachOtherAsync()
     {
@@ -84,8 +84,8 @@ public sealed class ClusteredNodeTests : IAsyncLifetime
         foreach (var other in Enumerable.Range(0, _nodes.Length).Where(other => other != index))
         {
             await node.ThatAsync(
-                () => node.Output.Skip(seen[index]).Any(line => line.StartsWith($"node-{other} says", StringComparison.Ordinal)),
-                $"hears node-{other}");
+                () => node.Output.Skip(seen[index]).Any(line => line.StartsWith($"node-{other + 1} says", StringComparison.Ordinal)),
+                $"hears node-{other + 1}");
         }
     }
 }

@@ -1,0 +1,59 @@
+using Akka.Actor;
+using Akka.Cluster;
+using static Akka.Cluster.ClusterEvent;
+
+namespace CretoAkka.Tests.Clustering;
+
+/// <summary>The process of the member b is replaced by one at another address.</summary>
+[Trait("Decision", "D19")]
+[Trait("Category", "Long")]
+public sealed class DeploymentTests : ClusterTest
+{
+    private const string Members = "creto.quorum { fault-model = crash, members { a = 1, b = 1, c = 1 } }";
+
+    [Theory]
+    [InlineData(MemberStatus.Exiting)]
+    [InlineData(MemberStatus.Down)]
+    public async Task A_declared_member_keeps_its_address_queue_and_reference_until_its_successor_is_reported(MemberStatus last)
+    {
+        var (a, old, next) = (Declared("a"), Declared("b"), Declared("b"));
+        var member = await ReportUpAsync(old, to: a);
+        var reference = PeerCircuits.Get(a).GetActor("b");
+        await old.Terminate();
+        await ReportRemovedAsync(member, last, to: a);
+        reference.Tell("waited");
+
+        await GreetAsync(next, a);
+        Assert.Equal(member.Address, AddressOfB(a));
+        await ReportUpAsync(next, to: a);
+
+        await ExpectMsgAsync("waited", Patience);
+        Assert.Equal(reference, PeerCircuits.Get(a).GetActor("b"));
+    }
+
+    [Theory]
+    [InlineData(MemberStatus.Exiting)]
+    [InlineData(MemberStatus.Down)]
+    public async Task A_peer_is_removed_when_it_is_neither_a_member_nor_in_the_cluster(MemberStatus last)
+    {
+        var (a, b, c) = (Declared("a"), Declared("b"), Declared("c"));
+        await ReportRemovedAsync(await ReportUpAsync(c, to: a), last, to: a);
+        await ReportAsync(new MemberUp(Cluster.Get(c).SelfMember), to: a);
+        await ReportRemovedAsync(await ReportUpAsync(b, to: a), last, to: a);
+        Assert.Equal(["b", "c"], PeersOf(a));
+
+        PeerCircuits.Get(a).SetMembership(2, ["a"]);
+
+        await AwaitAssertAsync(() => Assert.Equal(["c"], PeersOf(a)), Patience);
+    }
+
+    private ActorSystem Declared(string name) => Node(name, declares: false, more: Members);
+
+    private static Address AddressOfB(ActorSystem node) => ActorPath.Parse(PeerCircuits.Get(node).FindPeer("b")!.Address!).Address;
+
+    private static async Task ReportRemovedAsync(Member member, MemberStatus last, ActorSystem to)
+    {
+        await ReportAsync(new MemberRemoved(member.Copy(MemberStatus.Removed), last), to);
+        await ReportAsync(new Akka.Remote.DisassociatedEvent(Cluster.Get(to).SelfAddress, member.Address, inbound: false), to);
+    }
+}
