@@ -19,7 +19,8 @@ public static class ClusterSensor
     /// protocol must count it as failed. The downed node is removed only when it restarts and then leaves gracefully,
     /// when another node comes up under its name, or when this sensor is stopped and started again. A node that joins
     /// later never learns of the downed node, so its list of members differs from that of the older nodes. Because of
-    /// this disagreement, the sensor logs a warning at startup if a downing provider is active.
+    /// this disagreement, the sensor logs a warning at startup if a downing provider is active. To remove downed
+    /// nodes instead, set <see cref="ClusterSensorOptions.KeepsDownedMembers"/> to false.
     /// </remarks>
     /// <param name="system">
     /// An actor system whose actor provider is <c>cluster</c>. Start one sensor for each instance of circuits.

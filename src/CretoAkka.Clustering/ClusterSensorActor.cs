@@ -53,7 +53,8 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         Receive<IMemberEvent>(_ => { });
         Receive<StillDown>(m => _log.Warning(
             "Akka.Cluster has downed {Peer}, and no new process has joined in its place. Restart that process. Until "
-            + "then it counts as a failed member",
+            + "then it counts as a failed member. If it will not return under that name, set "
+            + "ClusterSensorOptions.KeepsDownedMembers to false, or take it out of the members that you declare",
             m.Peer));
         Receive<UnreachableMember>(m => Hint(m.Member.Address, PeerHint.MayBeGone));
         Receive<ReachableMember>(m => Hint(m.Member.Address, PeerHint.MayBeBack));
@@ -261,7 +262,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
             _circuits.Cluster.Self = null;
     }
 
-    // A downed node stays a member, unless it had already begun to leave gracefully.
+    // By default a downed node stays a member, unless it had already begun to leave gracefully.
     private void Remove(MemberRemoved removed)
     {
         var address = removed.Member.Address;
@@ -269,8 +270,9 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         _up.Remove(address);
         if (_table.At(address) is { } name) // An earlier node of that name may still be up, and then gets it back.
             OnMembersUp([.. _up.Values.Where(other => NameOf(new(other.Address, other.Roles)) == name)]);
-        if (_leaving.OnRemoved(address, out var hasStopped) || removed.PreviousStatus != MemberStatus.Down)
-            Leave(removed.Member.UniqueAddress, hasStopped || removed.PreviousStatus == MemberStatus.Down);
+        var wasDowned = removed.PreviousStatus == MemberStatus.Down;
+        if (_leaving.OnRemoved(address, out var hasStopped) || !wasDowned || !_options.KeepsDownedMembers)
+            Leave(removed.Member.UniqueAddress, hasStopped || wasDowned);
         else if (_table.At(address) is { } peer)
         {
             var retry = _cluster.Settings.RetryUnsuccessfulJoinAfter ?? _cluster.Settings.SeedNodeTimeout;

@@ -43,6 +43,12 @@ public sealed record ClusterSensorOptions
     public bool AddsPeers { get; init; } = true;
 
     /// <summary>
+    /// Whether a node that the cluster has downed stays a member, so that the quorum does not shrink. Default: true. If
+    /// false, a downed node is treated like one that has left. Use false if nodes are replaced under new names.
+    /// </summary>
+    public bool KeepsDownedMembers { get; init; } = true;
+
+    /// <summary>
     /// The instance of circuits to synchronize, as named in <c>creto.instances</c>. The default, an empty string,
     /// selects the unnamed instance. Start one sensor for each instance.
     /// </summary>

@@ -76,6 +76,7 @@ public sealed class ClusterSensorTests : ClusterTest
         sensor.Tell(new ClusterEvent.MemberRemoved(Of(c).Copy(MemberStatus.Removed), MemberStatus.Down));
 
         var advice = await warnings.FishForMessageAsync<Warning>(w => w.ToString().Contains("Restart that", StringComparison.Ordinal), Patience);
+        Assert.Contains("KeepsDownedMembers", advice.ToString(), StringComparison.Ordinal);
         Assert.Contains("has downed c,", advice.ToString(), StringComparison.Ordinal);
     }
 

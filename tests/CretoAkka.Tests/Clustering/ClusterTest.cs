@@ -69,7 +69,8 @@ public abstract class ClusterTest : TestKit
     }
 
     protected ActorSystem Node(
-        string name, bool declares = true, bool followsNobody = false, string more = "", bool adds = true, TimeProvider? time = null)
+        string name, bool declares = true, bool followsNobody = false, string more = "", bool adds = true, TimeProvider? time = null,
+        bool keepsDowned = true)
     {
         var own = ConfigurationFactory.ParseString(
             $$"""
@@ -80,7 +81,7 @@ public abstract class ClusterTest : TestKit
         var setup = BootstrapSetup.Create().WithConfig(own.WithFallback(ConfigurationFactory.ParseString(Clustered)));
         var system = ActorSystem.Create("net", setup.And(new PeerCircuitsSetup { Time = time ?? TimeProvider.System }));
         Systems.Add(system);
-        var options = new ClusterSensorOptions { DeclaresMembers = declares, AddsPeers = adds };
+        var options = new ClusterSensorOptions { DeclaresMembers = declares, AddsPeers = adds, KeepsDownedMembers = keepsDowned };
         ClusterSensor.Start(system, followsNobody ? options with { Name = static _ => null } : options);
         return system;
     }

@@ -47,6 +47,20 @@ public sealed class DeploymentTests : ClusterTest
         await AwaitAssertAsync(() => Assert.Equal(["c"], PeersOf(a)), Patience);
     }
 
+    [Fact]
+    public async Task A_downed_node_is_neither_a_member_nor_a_peer_if_the_options_do_not_keep_it()
+    {
+        var (a, b) = (Node("a", keepsDowned: false), Node("b"));
+        foreach (var node in Systems)
+            await Cluster.Get(node).JoinAsync(Cluster.Get(a).SelfAddress);
+        await AwaitAssertAsync(() => Assert.Equal(["a", "b"], MembersOf(a)), Patience);
+
+        Cluster.Get(a).Down(Cluster.Get(b).SelfAddress);
+
+        await AwaitAssertAsync(() => Assert.Empty(PeersOf(a)), Patience);
+        Assert.Equal(["a"], MembersOf(a));
+    }
+
     private ActorSystem Declared(string name) => Node(name, declares: false, more: Members);
 
     private static Address AddressOfB(ActorSystem node) => ActorPath.Parse(PeerCircuits.Get(node).FindPeer("b")!.Address!).Address;
