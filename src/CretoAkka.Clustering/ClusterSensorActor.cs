@@ -26,11 +26,12 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     private readonly HashSet<Address> _unnamed = [];
     private readonly HashSet<PeerId> _withWaitingSuccessor = [];
 
-    // The members that are up, including those whose name a later one has taken.
+    // The members that are up or have taken over a name, including those whose name a later one has taken.
     private readonly Dictionary<Address, Member> _up = [];
     private readonly LeavingNodes _leaving;
     private readonly EarlyPeers _early;
     private readonly AbsentMembers _absent;
+    private readonly Successors _successors;
 
     /// <summary>Returns the props of the actor.</summary>
     public static Props Props(PeerCircuits circuits, ClusterSensorOptions options) =>
@@ -42,22 +43,23 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         (_circuits, _options) = (circuits, options);
         _table = new(_circuits.Self, _cluster.SelfAddress, NameOf);
         _absent = new(circuits, options, this);
+        _successors = new(NameOfMember, _absent.IsDeclared);
         _early = new(circuits, _absent, this);
         _leaving = new(_early.RemoveUnlessRestarted, this);
-        Receive<CurrentClusterState>(OnSnapshot);
-        Receive<MemberUp>(m => OnMembersUp([m.Member]));
-        Receive<MemberLeft>(m => OnLeaving(m.Member.Address));
-        Receive<MemberRemoved>(Remove);
-        Receive<MemberExited>(m => OnLeaving(m.Member.Address));
-        Receive<MemberJoined>(m => OnNewProcess(m.Member));
-        Receive<IMemberEvent>(_ => { });
+        ReceiveChange<CurrentClusterState>(OnSnapshot);
+        ReceiveChange<MemberUp>(m => OnMembersUp([m.Member]));
+        ReceiveChange<MemberLeft>(m => OnLeaving(m.Member.Address));
+        ReceiveChange<MemberRemoved>(Remove);
+        ReceiveChange<MemberExited>(m => OnLeaving(m.Member.Address));
+        ReceiveChange<MemberJoined>(m => OnNewProcess(m.Member));
+        ReceiveChange<IMemberEvent>(_ => { });
         Receive<StillDown>(m => _log.Warning(
             "Akka.Cluster has downed {Peer}, and no new process has joined in its place. Restart that process. Until "
             + "then it counts as a failed member. If it will not return under that name, set "
             + "ClusterSensorOptions.KeepsDownedMembers to false, or take it out of the members that you declare",
             m.Peer));
-        Receive<UnreachableMember>(m => Hint(m.Member.Address, PeerHint.MayBeGone));
-        Receive<ReachableMember>(m => Hint(m.Member.Address, PeerHint.MayBeBack));
+        ReceiveChange<UnreachableMember>(m => Hint(m.Member.Address, PeerHint.MayBeGone));
+        ReceiveChange<ReachableMember>(m => Hint(m.Member.Address, PeerHint.MayBeBack));
         Receive<DisassociatedEvent>(m => _leaving.OnDisconnected(m.RemoteAddress));
         Receive<LeavingNodes.StopIsOverdue>(m => _leaving.Remove(m.Address));
         Receive<PeerSupervisor.ClusterHello>(OnHello);
@@ -96,7 +98,19 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
             _leaving.RemoveAll(); // A later sensor would not know of them.
         (_circuits.Cluster.Sensor, _circuits.Cluster.Self) = (null, null);
         _circuits.Cluster.IsOutside &= _cluster.IsTerminated;
+        _circuits.Cluster.IsWeaklyUp = false;
     }
+
+    // Any change of the cluster can leave a name to a node that is weakly up.
+    private void ReceiveChange<TChange>(Action<TChange> handle)
+        where TChange : notnull =>
+        Receive<TChange>(change =>
+        {
+            _successors.Apply(change);
+            handle(change);
+            if (_successors.All.Where(next => _table.At(next.Address) is null).ToList() is [_, ..] successors)
+                OnMembersUp(successors);
+        });
 
     private void CheckOwnName()
     {
@@ -123,6 +137,9 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
             return null; // The application's function may know only the other nodes.
         }
     }
+
+    private PeerId? NameOfMember(Member member) =>
+        member.Address == _cluster.SelfAddress ? _circuits.Self : NameOf(new(member.Address, member.Roles));
 
     // An exception would restart this actor, which would then lose its timers and fail on the same node again.
     private PeerId? NameOf(ClusterNode node)
@@ -231,6 +248,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         if (changed)
             DeclareMembers();
         _circuits.Cluster.IsOutside = _options.Supplies && !_table.IsMember;
+        _circuits.Cluster.IsWeaklyUp = _up.GetValueOrDefault(_cluster.SelfAddress)?.Status == MemberStatus.WeaklyUp;
     }
 
     // A node that joins learns of the members in any order, and must choose the same process as the other nodes.
@@ -238,7 +256,8 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         && NameOf(new(member.Address, member.Roles)) is { } name
         && _table.AddressOf(name) is { } address
         && _up.TryGetValue(address, out var holder)
-        && member.IsOlderThan(holder);
+        && member.IsOlderThan(holder)
+        && !_successors.Contains(member); // Nodes that are weakly up have no age.
 
     // After this node has left, the cluster reports all members as removed, although they may be healthy. Ignore all
     // further events.

@@ -10,6 +10,10 @@ namespace CretoAkka.Hosting.Health;
 /// <summary>Derives the health of a node from the states of its circuits.</summary>
 internal static class CircuitHealth
 {
+    private const string WeaklyUp =
+        "This node is only weakly up. Down the old process that is unreachable: until then, Akka.Cluster lets no node "
+        + "come up or leave.";
+
     public static HealthCheckResult Of(PeerCircuits circuits)
     {
         var (peers, quorum) = (circuits.GetPeers(), circuits.GetQuorum());
@@ -18,6 +22,8 @@ internal static class CircuitHealth
             ["peers"] = peers.ToDictionary(p => p.Peer.Value, Word, StringComparer.Ordinal),
         };
         var trouble = Trouble(peers, quorum);
+        if (circuits.Cluster.IsWeaklyUp)
+            trouble = $"{WeaklyUp} {trouble}".TrimEnd();
         if (OwnTrouble(circuits) is { } own)
             return Unhealthy($"{own} {trouble}".TrimEnd(), data);
         if (quorum.Membership is not { } members)

@@ -79,6 +79,9 @@ internal sealed class SampleProcess : IAsyncDisposable
     /// <summary>Ctrl-C.</summary>
     public void Interrupt() => Assert.Equal(0, Kill(_process.Id, 2));
 
+    /// <summary>Sends a signal, as the command kill does.</summary>
+    public void Signal(int number) => Assert.Equal(0, Kill(_process.Id, number));
+
     /// <summary>Stops it in the middle of whatever it does: it hangs, and its connections stay open.</summary>
     public void Freeze() => Assert.Equal(0, Kill(_process.Id, 19));
 

@@ -1,5 +1,8 @@
 using Akka.Actor;
 using Akka.Cluster;
+using CretoAkka.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using static Akka.Cluster.ClusterEvent;
 
 namespace CretoAkka.Tests.Clustering;
@@ -59,6 +62,46 @@ public sealed class DeploymentTests : ClusterTest
 
         await AwaitAssertAsync(() => Assert.Empty(PeersOf(a)), Patience);
         Assert.Equal(["a"], MembersOf(a));
+    }
+
+    [Fact]
+    public async Task The_successor_of_a_crashed_process_is_a_member_everywhere_and_degraded_until_that_is_downed()
+    {
+        const string NoDowning = """
+            akka.cluster { downing-provider-class = "", allow-weakly-up-members = 1s }
+            akka.coordinated-shutdown.run-by-actor-system-terminate = off
+            """;
+        var (a, old) = (Node("a", more: NoDowning), Node("b", more: NoDowning));
+        foreach (var node in Systems)
+            await Cluster.Get(node).JoinAsync(Cluster.Get(a).SelfAddress);
+        await AwaitAssertAsync(() => Assert.Equal(["a", "b"], MembersOf(a)), Patience);
+        await old.Terminate();
+        PeerCircuits.Get(a).Send("b", "waited");
+
+        var next = Node("b", more: NoDowning);
+        next.ActorOf(Props.Create(() => new Relay(TestActor)), "replica");
+        Cluster.Get(next).Join(Cluster.Get(a).SelfAddress);
+
+        await ExpectMsgAsync("waited", Patience);
+        await AwaitAssertAsync(() => Assert.Equal(["a", "b"], MembersOf(next)), Patience);
+        await AwaitHealthAsync(next, HealthStatus.Degraded, "Down the old process");
+        Cluster.Get(a).Down(Cluster.Get(old).SelfAddress);
+        await AwaitHealthAsync(next, HealthStatus.Healthy, "No peer is cut off");
+        Assert.Equal(Cluster.Get(next).SelfAddress, AddressOfB(a));
+    }
+
+    private async Task AwaitHealthAsync(ActorSystem node, HealthStatus status, string text)
+    {
+        await using var services = new ServiceCollection().AddLogging().AddSingleton(node)
+            .AddHealthChecks().AddCircuitBreakers().Services.BuildServiceProvider();
+        await AwaitAssertAsync(
+            async () =>
+            {
+                var health = (await services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries.Single().Value;
+                Assert.Equal(status, health.Status);
+                Assert.Contains(text, health.Description, StringComparison.Ordinal);
+            },
+            Patience);
     }
 
     private ActorSystem Declared(string name) => Node(name, declares: false, more: Members);

@@ -8,11 +8,15 @@ namespace CretoAkka.Gates;
 internal sealed class ClusterStatus(bool isExpected)
 {
     private volatile bool _isOutside = isExpected;
+    private volatile bool _isWeaklyUp;
     private volatile IActorRef? _sensor;
     private volatile ClusterIdentity? _self;
 
     /// <summary>Whether this node takes its peers or members from a cluster of which it is not a member.</summary>
     public bool IsOutside { get => _isOutside; set => _isOutside = value; }
+
+    /// <summary>Whether this node has taken over its name, but cannot come up until a process is downed.</summary>
+    public bool IsWeaklyUp { get => _isWeaklyUp; set => _isWeaklyUp = value; }
 
     /// <summary>Whether a sensor adds the nodes of the cluster as peers.</summary>
     public bool AddsPeers => _sensor is not null;

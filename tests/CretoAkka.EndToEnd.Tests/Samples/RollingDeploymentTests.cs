@@ -1,0 +1,102 @@
+using System.Globalization;
+
+namespace CretoAkka.EndToEnd.Tests.Samples;
+
+/// <summary>Three processes of the cluster sample are replaced one by one, each at a new port, while they send numbers.</summary>
+[Trait("Decision", "D19")]
+[Trait("Category", "Long")]
+public sealed class RollingDeploymentTests : IAsyncLifetime
+{
+    private const int SigKill = 9;
+    private const int SigTerm = 15;
+    private const string Resolver = "Akka.Cluster.SBR.SplitBrainResolverProvider, Akka.Cluster";
+
+    private static readonly int[] Members = [1, 2, 3];
+
+    private readonly List<SampleProcess> _started = [];
+    private readonly Dictionary<int, (SampleProcess Process, int Port)> _nodes = [];
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        foreach (var process in _started)
+            await process.DisposeAsync();
+    }
+
+    [UnixFact]
+    public Task Stopped_members_get_what_was_sent_meanwhile_without_downing() => DeployAsync(SigTerm, downs: false);
+
+    [UnixFact]
+    public Task Stopped_members_get_what_was_sent_meanwhile_with_downing() => DeployAsync(SigTerm, downs: true);
+
+    [UnixFact]
+    public Task Killed_members_get_what_was_sent_meanwhile_without_downing() => DeployAsync(SigKill, downs: false);
+
+    [UnixFact]
+    public Task Killed_members_get_what_was_sent_meanwhile_with_downing() => DeployAsync(SigKill, downs: true);
+
+    private async Task DeployAsync(int signal, bool downs)
+    {
+        foreach (var member in Members)
+            await StartAsync(member, downs, "Up");
+        Assert.Equal(downs, _nodes[1].Process.HasSaid("Akka.Cluster downs members"));
+
+        foreach (var member in Members)
+        {
+            var others = Members.Except([member]).ToArray();
+            _nodes[member].Process.Signal(signal);
+            await _nodes[member].Process.ExitAsync();
+            var missed = await Task.WhenAll(FreshNumberAsync(others[0], others[1]), FreshNumberAsync(others[1], others[0]));
+
+            await StartAsync(member, downs, signal == SigKill && !downs ? "WeaklyUp" : "Up");
+
+            foreach (var (sender, number) in others.Zip(missed))
+            {
+                await _nodes[member].Process.ThatAsync(() => Numbers(sender, member).Max() > number, "gets newer numbers");
+                var numbers = Numbers(sender, member);
+                Assert.Contains(number, numbers);
+                Assert.Equal(Enumerable.Range(numbers[0], numbers.Count), numbers);
+            }
+        }
+        // A sender's new process counts from 1 again, so only one step back is allowed.
+        foreach (var numbers in _started.SelectMany(process => Members.Select(sender => Numbers(sender, process))))
+            Assert.InRange(numbers.Zip(numbers.Skip(1)).Count(pair => pair.Second != pair.First + 1), 0, 1);
+    }
+
+    // Waits until the cluster has given the new process a status, and it and the others hear each other.
+    private async Task StartAsync(int member, bool downs, string status)
+    {
+        var port = NodeFiles.FreePort();
+        var others = _nodes.Keys.Except([member]).ToList();
+        var seeds = others.Select(other => _nodes[other].Port).DefaultIfEmpty(port);
+        var hocon = $$"""
+            akka.cluster {
+              downing-provider-class = "{{(downs ? Resolver : "")}}", split-brain-resolver.stable-after = 7s
+              gossip-interval = 200ms, leader-actions-interval = 200ms, allow-weakly-up-members = 1s
+            }
+            """;
+        var process = SampleProcess.Start(
+            "ClusteredNode", "--node", $"node-{member}", "--port", $"{port}", "--seeds", string.Join(',', seeds), "--hocon", hocon);
+        _started.Add(process);
+        _nodes[member] = (process, port);
+        await process.ThatAsync(() => _started.Exists(leader => leader.HasSaid($":{port}] to [{status}]")), $"is {status}");
+        await Task.WhenAll(others.SelectMany(other => new[] { FreshNumberAsync(member, other), FreshNumberAsync(other, member) }));
+    }
+
+    // Returns a number that was sent after this call. The very next one to arrive may have been on its way already.
+    private async Task<int> FreshNumberAsync(int sender, int receiver)
+    {
+        var index = Numbers(sender, receiver).Count + 1;
+        await _nodes[receiver].Process.ThatAsync(() => Numbers(sender, receiver).Count > index, $"hears node-{sender}");
+        return Numbers(sender, receiver)[index];
+    }
+
+    private List<int> Numbers(int sender, int receiver) => Numbers(sender, _nodes[receiver].Process);
+
+    private static List<int> Numbers(int sender, SampleProcess receiver) =>
+    [
+        .. receiver.Output.Where(line => line.StartsWith($"node-{sender} says ", StringComparison.Ordinal))
+            .Select(line => int.Parse(line.Split(' ')[2], CultureInfo.InvariantCulture)),
+    ];
+}
