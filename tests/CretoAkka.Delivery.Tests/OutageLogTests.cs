@@ -30,4 +30,30 @@ public sealed class OutageLogTests : TwoNodes
         }
         Assert.Equal(A.Circuits.GetStats("b").Trips, A.EventsOf<CircuitOpened>().Count);
     }
+
+    [Theory]
+    [InlineData("crash")]
+    [InlineData("byzantine")] // The peer is only suspected.
+    public void The_log_says_that_a_member_has_left_and_does_not_claim_that_nothing_was_lost(string model)
+    {
+        Start($"creto.quorum {{ fault-model = {model}, members {{ a = 1, b = 1, c = 1 }} }}", "abc");
+        Cut();
+        Pass(5);
+        A.Circuits.SetMembership(2, ["a", "c"]);
+        A.Circuits.RemovePeer("b");
+        Send(0, 1);
+        Assert.StartsWith("Peer 'b' has left", Assert.Single(A.EventsOf<MessageRefused>()).Reason, StringComparison.Ordinal);
+
+        A.Circuits.SetMembership(3, ["a", "b", "c"]);
+        Network.Introduce();
+        Cut(false);
+        Pass(40);
+        Assert.EndsWith("lost meanwhile: all that were sent while it was no peer", A.Warnings[^1], StringComparison.Ordinal);
+
+        Cut();
+        Pass(5);
+        Cut(false);
+        Pass(40);
+        Assert.EndsWith("lost meanwhile: 0", A.Warnings[^1], StringComparison.Ordinal);
+    }
 }

@@ -10,14 +10,20 @@ namespace CretoAkka.Circuits;
 /// </summary>
 internal sealed class OutageLog(CircuitGate gate, ILoggingAdapter log)
 {
+    private readonly TimeSpan _createdAt = gate.Now;
     private long _outage;
     private long _explainedOutage;
-    private TimeSpan _began = gate.Now;
+    private TimeSpan? _began;
     private long _lostBefore;
 
-    private double Seconds => Math.Round((gate.Now - _began).TotalSeconds, 1);
+    private TimeSpan Began => _began ?? _createdAt;
 
-    private long Lost => gate.Peer.Counters.LostMessages - _lostBefore;
+    private double Seconds => Math.Round((gate.Now - Began).TotalSeconds, 1);
+
+    // If the peer was removed during this outage, its counters have ended with it.
+    private object Lost => gate.Peer.HadAddress && Began <= _createdAt
+        ? "all that were sent while it was no peer"
+        : gate.Peer.Counters.LostMessages - _lostBefore;
 
     public void OnTransition(CircuitTransition t)
     {
