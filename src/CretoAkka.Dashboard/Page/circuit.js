@@ -10,6 +10,7 @@ export const positions = {
   detoured: { word: "Detour", tone: "half" },
   losing: { word: "Losses", tone: "suspected" },
   notHeard: { word: "No answer yet", tone: "idle" },
+  silent: { word: "No answer", tone: "suspected" },
   quarantined: { word: "Quarantined", tone: "open" },
   forcedOpen: { word: "Forced open", tone: "open" },
   forcedClosed: { word: "Forced closed", tone: "closed" },
@@ -18,6 +19,7 @@ export const positions = {
 };
 
 export function positionOf(circuit) {
+  if (circuit.reach === "NotHeard" && circuit.mode !== "Automatic") return positions.silent;
   if (circuit.state === "Closed" && !circuit.suspected && circuit.lately?.lost) return positions.losing;
   if (circuit.mode === "Quarantined") return positions.quarantined;
   if (circuit.mode === "ForcedOpen") return positions.forcedOpen;

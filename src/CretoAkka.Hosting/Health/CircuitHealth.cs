@@ -55,6 +55,7 @@ internal static class CircuitHealth
     private static string Word(PeerReport peer) => peer switch
     {
         { Reach: PeerReach.Suspected } => "Suspected",
+        { Reach: PeerReach.NotHeard, Stats.Mode: not CircuitMode.Automatic } => "No answer",
         { Reach: PeerReach.NotHeard } => "Not heard yet",
         { Via: { } carrier } => $"Closed, via {carrier}",
         { Reach: PeerReach.Reached } => "Closed",
@@ -79,15 +80,16 @@ internal static class CircuitHealth
         select $"No actor at {Printable.Quote(path.Key)} for the messages of {string.Join(", ", path)}.";
 
     private static IEnumerable<string> Unreached(IReadOnlyList<PeerReport> peers) =>
-        from kind in new[]
+        from peer in peers
+        where peer.Reach != PeerReach.Reached
+        orderby peer.Reach descending
+        group peer.Peer by peer switch
         {
-            (Word: "Cut off", Reach: PeerReach.CutOff),
-            (Word: "Suspected", Reach: PeerReach.Suspected),
-            (Word: "No answer yet", Reach: PeerReach.NotHeard),
-        }
-        let names = peers.Where(peer => peer.Reach == kind.Reach).Select(peer => peer.Peer).ToList()
-        where names.Count > 0
-        select $"{kind.Word}: {string.Join(", ", names)}.";
+            { Reach: PeerReach.CutOff } => "Cut off",
+            { Reach: PeerReach.NotHeard, Stats.Mode: CircuitMode.Automatic } => "No answer yet",
+            _ => Word(peer),
+        } into kind
+        select $"{kind.Key}: {string.Join(", ", kind)}.";
 
     private static IEnumerable<string> Detoured(IReadOnlyList<PeerReport> peers)
     {

@@ -74,6 +74,7 @@ internal static class CircuitText
     /// <summary>A short description of the circuit's state.</summary>
     public static string Position(CircuitReport circuit) => Printable(circuit switch
     {
+        { Mode: not "Automatic", Reach: "NotHeard" } => $"no answer ({circuit.Mode})",
         { Mode: not "Automatic" } => $"{circuit.State} ({circuit.Mode})",
         { Suspected: true } => $"{circuit.State}, suspected",
         { State: "Closed", Lately.Lost: > 0 } => "Closed, lost messages",

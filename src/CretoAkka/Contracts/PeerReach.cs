@@ -12,7 +12,10 @@ public enum PeerReach
     /// </summary>
     Reached,
 
-    /// <summary>The circuit is closed, but the peer has not answered since it was added.</summary>
+    /// <summary>
+    /// The circuit is closed, but the peer has not answered since it was added. In a mode that opens no circuit, this
+    /// also applies once <c>failure-threshold</c> markers or pings in a row have timed out.
+    /// </summary>
     NotHeard,
 
     /// <summary>The circuit would be open if the isolation budget allowed it.</summary>

@@ -53,6 +53,24 @@ public sealed class TroublePageTests(Chromium chromium)
     }
 
     [ChromiumFact]
+    public async Task Two_dead_members_of_three_are_a_lost_quorum_although_the_circuits_only_observe()
+    {
+        using var network = CutTriangle.Start("creto.circuit-breaker.mode = observe-only", seed: null);
+        await using var host = await DashboardHost.StartAsync(system: network.Nodes["node-1"].System);
+        network.Nodes["node-2"].Kill();
+        network.Nodes["node-3"].Kill();
+        network.Pass(Seconds(20));
+
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+
+        await Expect(page.Page.Locator(".verdict")).ToContainTextAsync("No quorum", Patient);
+        await Expect(page.Page.Locator(".sentence")).ToContainTextAsync("1 of 3 reachable", Patient);
+        await Expect(page.Page.Locator("#cards article").First).ToContainTextAsync("No answer", Patient);
+        await page.PictureAsync("observe-only");
+        Assert.Empty(page.Errors);
+    }
+
+    [ChromiumFact]
     public async Task A_detour_is_shown_with_its_carrier_and_what_to_do()
     {
         using var network = CutTriangle.Start(seed: null);

@@ -73,6 +73,10 @@ internal sealed class PeerLiveness
     private long _lastAckAt = Never;
     private long _trippedAt = Never;
     private long _heardAt = Never;
+    private long _timeouts;
+
+    /// <summary>The number of markers and pings that have timed out since the last acknowledgement.</summary>
+    public long Timeouts => Volatile.Read(ref _timeouts);
 
     /// <summary>When the oldest unanswered request was sent. Null if no answer is outstanding.</summary>
     public TimeSpan? SilentSince => Read(ref _silentSince);
@@ -92,10 +96,14 @@ internal sealed class PeerLiveness
     /// <summary>Records that a message was sent that the peer must acknowledge.</summary>
     public void OnRequestSent(TimeSpan now) => Interlocked.CompareExchange(ref _silentSince, now.Ticks, Never);
 
+    /// <summary>Records that a marker or a ping has timed out.</summary>
+    public void OnTimeout() => Interlocked.Increment(ref _timeouts);
+
     /// <summary>Records an acknowledgement.</summary>
     public void OnAck(TimeSpan now)
     {
         Volatile.Write(ref _lastAckAt, now.Ticks);
+        Volatile.Write(ref _timeouts, 0);
         Forget();
     }
 

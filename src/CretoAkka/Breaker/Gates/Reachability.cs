@@ -14,6 +14,8 @@ internal static class Reachability
             { State: not CircuitState.Closed } => PeerReach.CutOff,
             { IsSuspected: true } => PeerReach.Suspected,
             _ when gate.Peer is { IsPinged: true, Liveness.LastAckAt: null } => PeerReach.NotHeard,
+            { Mode: not CircuitMode.Automatic }
+                when gate.Peer.Liveness.Timeouts >= gate.Peer.Settings.Circuit.FailureThreshold => PeerReach.NotHeard,
             _ when gate.IsPresumedAbsent && gate.Peer is { TakesMessages: false, HealthCheck: null }
                 && gate.Latency.LastAnswer is null => PeerReach.NotHeard,
             _ => PeerReach.Reached,

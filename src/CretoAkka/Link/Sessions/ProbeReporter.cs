@@ -91,6 +91,7 @@ internal sealed class ProbeReporter(CircuitGate gate, Action? newIncarnation = n
     public void FailBySilence(Admission permit, TimeSpan waited, TimeSpan now)
     {
         gate.Latency.Observe(waited, LatencyStatus.Timeout);
+        gate.Peer.Liveness.OnTimeout();
         gate.CompleteProbe(permit, Outcome.Failure, FailureCause.Unacknowledged);
     }
 
