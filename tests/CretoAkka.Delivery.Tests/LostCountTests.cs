@@ -67,4 +67,36 @@ public sealed class LostCountTests : TwoNodes
         Assert.NotEqual(0, Lost);
         Assert.Equal(100 - Numbers.Count(), Lost);
     }
+
+    [Theory]
+    [InlineData("session.max-message-size", false)]
+    [InlineData("session.max-message-size", true)]
+    [InlineData("circuit-breaker.fallback.max-queue-bytes", false)]
+    public void A_message_that_cannot_be_serialized_or_is_too_large_is_lost_once(string limit, bool seeksStandIn)
+    {
+        Start($"creto.{limit} = 200KiB");
+        if (seeksStandIn)
+            CutUntilOpen();
+
+        A.Circuits.Send("b", new Unregistered<int>(1), new() { Substitutable = seeksStandIn });
+        A.Circuits.Send("b", Block(300_000), new() { Substitutable = seeksStandIn });
+        Cut(false);
+        Pass(5);
+
+        Assert.Equal((0, 2), (B.Received.Messages.Count, Lost));
+    }
+
+    [Fact]
+    public void A_message_that_has_expired_or_has_no_address_is_refused_but_not_lost()
+    {
+        Start();
+
+        A.Circuits.Send("b", 1, new() { Expiry = TimeSpan.Zero });
+        A.Circuits.Send("nobody", 2);
+        Pass(1);
+
+        Assert.Equal((2, 0), (A.EventsOf<Circuits.CircuitProtocol.MessageRefused>().Count, Lost));
+    }
+
+    private sealed record Unregistered<T>(T Value);
 }

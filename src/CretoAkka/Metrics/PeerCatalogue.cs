@@ -102,7 +102,8 @@ public static class PeerCatalogue
             f => f.Messages.Ledger[outcome]) with { Labels = [("reason", MetricWords.Of(outcome))] }),
         Count(
             "messages_lost", Message,
-            "Messages that overflowed, ran out of retries, or waited longer than max-queue-time.", f => f.LostMessages),
+            "Messages that could not be sent, overflowed, ran out of retries, or waited longer than max-queue-time.",
+            f => f.LostMessages),
         .. PerKind(
             "fallback_total", "{use}", "Calls and messages while the circuit was not closed, by what happened to them.",
             "kind", f => f.Fallbacks),
