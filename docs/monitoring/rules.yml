@@ -27,7 +27,7 @@ groups:
       - record: peer:circuit_breaker_latency_seconds:p99_5m
         expr: |
           histogram_quantile(0.99,
-            sum by (job, instance, peer_id, le) (
+            sum by (job, namespace, instance, peer_id, le) (
               rate({__name__=~"circuit_breaker_latency(_seconds)?_bucket"}[5m])))
 
       # Times a circuit opened that had been closed.
@@ -40,13 +40,13 @@ groups:
         expr: circuit_breaker_quorum_margin - ignoring (part) circuit_breaker_quorum_weight{part="suspected"}
 
   # One alert a peer, or one for the whole group, however many nodes see it. A node that is itself cut off complains of
-  # all others: it does not count.
+  # all others: it does not count. A group is a job within a namespace, if the series have that label.
   - name: circuit-breaker-alerts
     rules:
       - alert: CircuitOpen
         expr: |
-          count by (job, peer_id) (
-            circuit_breaker_state > 0 unless on (job, instance) circuit_breaker_local_isolation == 1)
+          count by (job, namespace, peer_id) (
+            circuit_breaker_state > 0 unless on (job, namespace, instance) circuit_breaker_local_isolation == 1)
         for: 2m
         labels:
           severity: warning
@@ -57,42 +57,42 @@ groups:
       # Nodes that seem to be cut off count here, because the last member that runs cannot tell the difference.
       - alert: QuorumLost
         expr: |
-          max by (job) (
+          max by (job, namespace) (
             circuit_breaker_quorum_weight{part="reached"}
               - ignoring (part) circuit_breaker_quorum_weight{part="quorum"}) < 0
         for: 30s
         labels:
           severity: critical
         annotations:
-          summary: "No node of {{ $labels.job }} reaches a quorum"
+          summary: "No node of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} reaches a quorum"
           runbook_url: '{{ with $externalLabels.runbook }}{{ . }}{{ else }}docs/runbook.md{{ end }}#quorumlost'
 
       # Where nothing is tolerated at all (fewer than four nodes, byzantine) there is no slack to lose. The second part
       # is true if no node reaches a quorum: then all of them may seem to be cut off.
       - alert: QuorumAtRisk
         expr: |
-          count by (job) (
+          count by (job, namespace) (
             (instance:circuit_breaker_quorum_slack:weight <= 0
-              and on (job, instance)
-              sum by (job, instance) (circuit_breaker_quorum_weight{part=~"cut-off|suspected"}) > 0)
-            unless on (job, instance) circuit_breaker_local_isolation == 1)
+              and on (job, namespace, instance)
+              sum by (job, namespace, instance) (circuit_breaker_quorum_weight{part=~"cut-off|suspected"}) > 0)
+            unless on (job, namespace, instance) circuit_breaker_local_isolation == 1)
           or
-          max by (job) (
+          max by (job, namespace) (
             circuit_breaker_quorum_weight{part="reached"}
               - ignoring (part) circuit_breaker_quorum_weight{part="quorum"}) < 0
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "The group {{ $labels.job }} tolerates not one faulty member more"
+          summary: "The group {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} tolerates not one faulty member more"
           runbook_url: '{{ with $externalLabels.runbook }}{{ . }}{{ else }}docs/runbook.md{{ end }}#quorumatrisk'
 
       # An increase is extrapolated: three openings may count as 3.2.
       - alert: CircuitFlapping
         expr: |
-          max by (job, peer_id) (
+          max by (job, namespace, peer_id) (
             round(peer:circuit_breaker_opened:increase15m)
-              unless on (job, instance) circuit_breaker_local_isolation == 1) > 3
+              unless on (job, namespace, instance) circuit_breaker_local_isolation == 1) > 3
         labels:
           severity: warning
         annotations:
@@ -101,8 +101,8 @@ groups:
 
       - alert: PeerSuspected
         expr: |
-          count by (job, peer_id) (
-            circuit_breaker_suspected == 1 unless on (job, instance) circuit_breaker_local_isolation == 1)
+          count by (job, namespace, peer_id) (
+            circuit_breaker_suspected == 1 unless on (job, namespace, instance) circuit_breaker_local_isolation == 1)
         for: 1m
         labels:
           severity: warning
@@ -113,7 +113,7 @@ groups:
       # A link has two ends, so this alert keeps the instance that reports it.
       - alert: LinkCut
         expr: |
-          max by (job, instance, peer_id) (circuit_breaker_detour) == 1
+          max by (job, namespace, instance, peer_id) (circuit_breaker_detour) == 1
         for: 1m
         labels:
           severity: warning
@@ -123,20 +123,20 @@ groups:
 
       - alert: SafetyAlarm
         expr: |
-          count by (job) (
+          count by (job, namespace) (
             circuit_breaker_quorum_weight{part="charged"}
               > ignoring (part) circuit_breaker_quorum_weight{part="tolerated"})
         labels:
           severity: critical
         annotations:
-          summary: "More members of {{ $labels.job }} are proven faulty than the protocol tolerates"
+          summary: "More members of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are proven faulty than the protocol tolerates"
           runbook_url: '{{ with $externalLabels.runbook }}{{ . }}{{ else }}docs/runbook.md{{ end }}#safetyalarm'
 
       # A node that is cut off counts here, because its messages are lost all the same. An increase misses a loss
       # before the first scrape of a process, so a value that is new counts too.
       - alert: MessagesLost
         expr: |
-          sum by (job, peer_id) (
+          sum by (job, namespace, peer_id) (
             increase(circuit_breaker_messages_lost_total[5m]) > 0
             or (circuit_breaker_messages_lost_total > 0
               unless circuit_breaker_messages_lost_total
@@ -149,9 +149,9 @@ groups:
 
       - alert: QueueOverflowing
         expr: |
-          sum by (job, peer_id) (
+          sum by (job, namespace, peer_id) (
             increase(circuit_breaker_queue_outcomes_total{reason="overflowed"}[5m])
-              unless on (job, instance) circuit_breaker_local_isolation == 1) > 0
+              unless on (job, namespace, instance) circuit_breaker_local_isolation == 1) > 0
         for: 1m
         labels:
           severity: warning

@@ -490,3 +490,32 @@ tests:
         exp_samples:
           - labels: 'instance:circuit_breaker_quorum_slack:weight{job="circuits", instance="node-1"}'
             value: 0
+
+  - name: QuorumLost fires for its group alone, although a healthy group in another namespace has the same job
+    interval: 1m
+    input_series:
+      - series: 'circuit_breaker_quorum_weight{job="raft", namespace="prod", instance="p1", part="reached"}'
+        values: '1x10'
+      - series: 'circuit_breaker_quorum_weight{job="raft", namespace="prod", instance="p1", part="quorum"}'
+        values: '2x10'
+      - series: 'circuit_breaker_local_isolation{job="raft", namespace="prod", instance="p1"}'
+        values: '1x10'
+      - series: 'circuit_breaker_state{job="raft", namespace="prod", instance="p1", peer_id="node-2"}'
+        values: '2x10'
+      - series: 'circuit_breaker_suspected{job="raft", namespace="prod", instance="p1", peer_id="node-3"}'
+        values: '1x10'
+      - series: 'circuit_breaker_quorum_weight{job="raft", namespace="staging", instance="s1", part="reached"}'
+        values: '3x10'
+      - series: 'circuit_breaker_quorum_weight{job="raft", namespace="staging", instance="s1", part="quorum"}'
+        values: '2x10'
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: QuorumLost
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              job: raft
+              namespace: prod
+            exp_annotations:
+              summary: "No node of prod/raft reaches a quorum"
+              runbook_url: docs/runbook.md#quorumlost

@@ -34,6 +34,10 @@ public sealed partial class RulesTests
     }
 
     [Fact]
+    public void Every_rule_that_groups_or_matches_by_job_does_so_by_namespace_too() =>
+        Assert.DoesNotMatch(@"\(job(?!, namespace)", Read("rules.yml"));
+
+    [Fact]
     public void The_rules_define_exactly_the_expected_alerts() => Assert.Equal(
         AlertNames, AlertLine().Matches(Read("rules.yml")).Select(m => m.Groups["name"].Value).Order());
 
