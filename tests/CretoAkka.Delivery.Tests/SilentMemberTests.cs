@@ -16,7 +16,7 @@ public sealed class SilentMemberTests : ThreeMembers
         Start($"{Members}\ncreto.circuit-breaker.mode = {mode}", "abc");
         B.Kill();
         C.Kill();
-        Pass(5);
+        Pass(10);
         if (mode == "automatic")
             _ = (A.Circuits.ForceClose("b"), A.Circuits.ForceClose("c"));
         Send(7, 1);

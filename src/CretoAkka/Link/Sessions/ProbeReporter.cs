@@ -70,7 +70,11 @@ internal sealed class ProbeReporter(CircuitGate gate, Action? newIncarnation = n
     void ICircuitDoor<Admission>.FailByStuckTarget(Admission permit, TimeSpan? latency, TimeSpan now) =>
         Fail(permit, FailureCause.Stuck, latency, now);
 
-    void ICircuitDoor<Admission>.OnPingUnanswered(TimeSpan now) => gate.LatestProbe.Record(Outcome.Failure, now);
+    void ICircuitDoor<Admission>.OnPingUnanswered(TimeSpan now)
+    {
+        gate.Peer.Liveness.OnTimeout();
+        gate.LatestProbe.Record(Outcome.Failure, now);
+    }
 
     void ICircuitDoor<Admission>.ForgetLatencies() => forgetLatencies?.Invoke();
 
