@@ -53,6 +53,29 @@ public sealed class OpenTelemetryTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
+    public async Task Only_the_latency_histogram_of_a_removed_peer_stays()
+    {
+        using var system = ActorSystem.Create("told", "akka.loglevel = ERROR");
+        var (circuits, port) = (PeerCircuits.Get(system), FreePort());
+        using var exporter = Sdk.CreateMeterProviderBuilder()
+            .AddMeter(CircuitTelemetry.Name)
+            .AddPrometheusHttpListener(
+                options => (options.Host, options.Port, options.ScrapeResponseCacheDurationMilliseconds) = ("127.0.0.1", port, 0))
+            .Build();
+        using var http = new HttpClient();
+        await circuits.ExecuteAsync("leaver", static _ => new ValueTask<int>(1));
+        Assert.Contains("circuit_breaker_success_total", await NamesAsync());
+
+        circuits.RemovePeer("leaver");
+
+        Assert.Equal([Latency + "_bucket", Latency + "_sum", Latency + "_count"], await NamesAsync());
+
+        async Task<IEnumerable<string>> NamesAsync() => (await http.GetStringAsync(new Uri($"http://127.0.0.1:{port}/metrics")))
+            .Split('\n').Where(line => line.Contains("leaver", StringComparison.Ordinal)).Select(line => line.Split('{')[0]).Distinct();
+    }
+
+    [Fact]
     public void The_rules_give_ratios_the_names_that_alerts_use() => Assert.All(Ratios, name => Assert.Contains(
         $"record: {name[..^Ratio.Length]}\n        expr: {name}\n", Rules, StringComparison.Ordinal));
 
