@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.ExceptionServices;
@@ -41,6 +42,7 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint) : ICheckRun
     {
         try
         {
+            using var untraced = StartUnsampledActivity();
             using var client = endpoint.Owner.CreateClient();
             (client as HttpClient)?.Timeout = Timeout.InfiniteTimeSpan; // The check has a timeout of its own.
             using var request = CreateRequest(client as HttpClient);
@@ -88,6 +90,11 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint) : ICheckRun
             _challenged = reply.Result;
         return reply.Challenge ?? new(HttpStatusCode.OK) { RequestMessage = request };
     }
+
+    // HttpClient would begin a trace for each check. Below a parent that is not sampled, neither node records one.
+    private static Activity StartUnsampledActivity() => new Activity(Key.Key) { IsAllDataRequested = false }
+        .SetParentId(ActivityTraceId.CreateRandom(), ActivitySpanId.CreateRandom(), ActivityTraceFlags.None)
+        .Start();
 
     private static void UseHttp2(HttpRequestMessage request) =>
         (request.Version, request.VersionPolicy) = (HttpVersion.Version20, HttpVersionPolicy.RequestVersionExact);
