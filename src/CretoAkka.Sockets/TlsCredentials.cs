@@ -86,12 +86,13 @@ internal sealed class TlsCredentials
     private static Snapshot<X509Certificate2Collection> ReadAuthorities(string path)
     {
         var file = File.ReadAllBytes(path);
-        return new(file, () => Pem.Certificates(Pem.TextOf(file)) is var all && all.Any(IsRoot)
+        return new(file, () => Pem.Certificates(Pem.TextOf(file)) is var all && all.Any(CanEndChain)
             ? all
-            : throw new CryptographicException("The file has no root certificate, so it would admit no peer."));
+            : throw new CryptographicException("The file has no certificate of an authority, so it admits no peer."));
     }
 
-    private static bool IsRoot(X509Certificate2 certificate) => certificate.Subject == certificate.Issuer;
+    private static bool CanEndChain(X509Certificate2 certificate) =>
+        certificate.Subject == certificate.Issuer || ChainCheck.IsAuthority(certificate);
 
     // A file that is cut off between two certificates is well-formed, so only this check finds it.
     private void CheckRenewal(SslStreamCertificateContext current, SslStreamCertificateContext next)
@@ -108,7 +109,7 @@ internal sealed class TlsCredentials
         chain.ChainPolicy.ApplicationPolicy.Add(new Oid(ServerUsage));
         if (_isMutual)
             chain.ChainPolicy.ApplicationPolicy.Add(new Oid(ClientUsage));
-        return chain.Build(certificate.TargetCertificate);
+        return chain.Build(certificate.TargetCertificate) || ChainCheck.FindFault(chain) is null;
     }
 
     private Renewable<SslStreamCertificateContext> Follow(CertificateFile file) => Follow(

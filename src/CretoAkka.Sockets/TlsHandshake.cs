@@ -61,14 +61,6 @@ internal sealed class TlsHandshake(TlsSettings settings, TlsCredentials credenti
         }
     }
 
-    private static string Describe(X509ChainStatus status) => status.Status switch
-    {
-        X509ChainStatusFlags.NotTimeValid => "has expired or is not valid yet",
-        X509ChainStatusFlags.UntrustedRoot or X509ChainStatusFlags.PartialChain => "is not from a trusted authority",
-        X509ChainStatusFlags.NotValidForUsage => "is not valid for both client and server authentication",
-        var other => $"is invalid ({other})",
-    };
-
     // Sessions are never resumed, so that each connection shows its whole chain of certificates.
     private SslServerAuthenticationOptions ServerOptions() => new()
     {
@@ -95,8 +87,9 @@ internal sealed class TlsHandshake(TlsSettings settings, TlsCredentials credenti
             return "the peer has shown no certificate";
         if (settings.ChecksChain && (errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) != SslPolicyErrors.None)
         {
-            var faults = (chain?.ChainStatus ?? []).Select(Describe).DefaultIfEmpty("is invalid");
-            return $"the peer's certificate {string.Join(", and ", faults)}";
+            if ((chain is null ? "is invalid" : ChainCheck.FindFault(chain)) is { } fault)
+                return $"the peer's certificate {fault}";
+            errors &= ~SslPolicyErrors.RemoteCertificateChainErrors; // Otherwise a validator would refuse the chain.
         }
         if (settings.Validator?.Invoke(shown, chain, peer, errors, log) == false)
             return "the application's validator has refused the peer's certificate";

@@ -48,11 +48,11 @@ public sealed class FileTlsTests(Certificates certificates) : PemTest(certificat
 
     [Theory]
     [InlineData(false, "has no certificate")]
-    [InlineData(true, "has no root certificate")]
-    public async Task A_file_that_admits_nobody_stops_the_start(bool hasIntermediate, string error)
+    [InlineData(true, "has no certificate of an authority")]
+    public async Task A_file_that_admits_nobody_stops_the_start(bool hasLeaf, string error)
     {
         var settings = Write("a");
-        await File.WriteAllTextAsync(PathOf("a/ca.crt"), hasIntermediate ? CreateAuthority(Root).Pem : "");
+        await File.WriteAllTextAsync(PathOf("a/ca.crt"), hasLeaf ? Root.Create("a").ExportCertificatePem() : "");
 
         await AssertNoStartAsync(settings, error);
     }

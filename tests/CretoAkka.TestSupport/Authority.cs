@@ -30,6 +30,9 @@ internal sealed class Authority : IDisposable
         Directory.CreateDirectory(NoAuthorities);
     }
 
+    /// <summary>The time around which certificates are valid. TLS checks them by the machine's clock.</summary>
+    public static DateTimeOffset Now => Yesterday.AddDays(1);
+
     public string Pem => $"{_own.ExportCertificatePem()}\n";
 
     private string AuthoritiesFile => Path.Combine(_folder, "authority.pem");
