@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Security.Cryptography.X509Certificates;
 
 namespace CretoAkka.Sockets;
@@ -36,6 +37,15 @@ internal static class ChainCheck
         }
         return Describe(refused.ChainStatus.Select(status => status.Status));
     }
+
+    /// <summary>Names the first certificate that is out of date, in brackets. Empty if there is none.</summary>
+    public static string DescribeWrongDates(X509Chain chain) => chain.ChainElements
+        .Select(link => link.Certificate)
+        .Where(certificate => !IsInDate(certificate, chain.ChainPolicy))
+        .Select(wrong => $" ({wrong.Subject} is valid from {Format(wrong.NotBefore)} to {Format(wrong.NotAfter)})")
+        .FirstOrDefault("");
+
+    private static string Format(DateTime time) => time.ToUniversalTime().ToString("u", CultureInfo.InvariantCulture);
 
     // Equals compares only the issuer's name and the serial number, which anybody can copy.
     private static bool IsTrusted(X509Certificate2 certificate, X509ChainPolicy policy) =>

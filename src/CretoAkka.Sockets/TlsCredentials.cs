@@ -16,14 +16,16 @@ internal sealed class TlsCredentials
 
     private readonly TransportLog _log;
     private readonly bool _isMutual;
+    private readonly bool _checksChain;
     private readonly Renewable<SslStreamCertificateContext> _certificate;
     private readonly Renewable<X509Certificate2Collection>? _authorities;
+    private (X509Certificate2? Own, bool HasExpired, string? Fault) _lastCheck;
 
     /// <summary>Loads both.</summary>
     /// <exception cref="ConfigurationException">A source is unusable.</exception>
     public TlsCredentials(TlsSettings settings, TransportLog log)
     {
-        (_log, _isMutual) = (log, settings.IsMutual);
+        (_log, _isMutual, _checksChain) = (log, settings.IsMutual, settings.ChecksChain);
         if (settings.AuthorityFile is { } path)
             _authorities = Follow(
                 () => ReadAuthorities(path),
@@ -58,18 +60,26 @@ internal sealed class TlsCredentials
     public async Task WatchAsync(TimeProvider time, CancellationToken stop)
     {
         using var timer = new PeriodicTimer(CheckInterval, time);
-        X509Certificate2? reported = null;
         do
-        {
-            _authorities?.Get();
-            var own = GetCertificate().TargetCertificate;
-            if (own != reported && own.NotAfter.ToUniversalTime() < time.GetUtcNow().UtcDateTime)
-            {
-                _log.CertificateHasExpired(own);
-                reported = own;
-            }
-        }
+            CheckOwnCertificate(time.GetUtcNow());
         while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false));
+    }
+
+    /// <summary>Reads the sources, and warns once if peers would refuse this node. For one caller at a time.</summary>
+    public void CheckOwnCertificate(DateTimeOffset now)
+    {
+        _authorities?.Get();
+        var certificate = GetCertificate();
+        var own = certificate.TargetCertificate;
+        var hasExpired = own.NotAfter.ToUniversalTime() < now.UtcDateTime;
+        var fault = _checksChain && !hasExpired ? FindFault(certificate, now) : null;
+        if (_lastCheck == (own, hasExpired, fault))
+            return;
+        _lastCheck = (own, hasExpired, fault);
+        if (hasExpired)
+            _log.CertificateHasExpired(own);
+        else if (fault is not null)
+            _log.ChainIsRefused(own, fault);
     }
 
     // A setup's source can return another certificate each time. It has no chain, so the authorities supply one.
@@ -97,19 +107,31 @@ internal sealed class TlsCredentials
     // A file that is cut off between two certificates is well-formed, so only this check finds it.
     private void CheckRenewal(SslStreamCertificateContext current, SslStreamCertificateContext next)
     {
-        if (!IsTrusted(next) && IsTrusted(current))
+        if (FindFault(next) is not null && FindFault(current) is null)
             throw new CryptographicException(
                 "This node itself would refuse the new certificate. Check its dates, usages, chain and authority.");
     }
 
-    private bool IsTrusted(SslStreamCertificateContext certificate)
+    // Checks this node's chain as a peer with the same authorities would. The default time is that of a handshake.
+    private string? FindFault(SslStreamCertificateContext certificate, DateTimeOffset? now = null)
     {
         using var chain = new X509Chain { ChainPolicy = CreatePolicy() };
         chain.ChainPolicy.ExtraStore.AddRange(certificate.IntermediateCertificates.ToArray());
         chain.ChainPolicy.ApplicationPolicy.Add(new Oid(ServerUsage));
         if (_isMutual)
             chain.ChainPolicy.ApplicationPolicy.Add(new Oid(ClientUsage));
-        return chain.Build(certificate.TargetCertificate) || ChainCheck.FindFault(chain) is null;
+        if (now is { } time)
+            chain.ChainPolicy.VerificationTime = time.LocalDateTime;
+        try
+        {
+            return !chain.Build(certificate.TargetCertificate) && ChainCheck.FindFault(chain) is { } fault
+                ? fault + ChainCheck.DescribeWrongDates(chain)
+                : null;
+        }
+        catch (CryptographicException e)
+        {
+            return $"is invalid ({e.Message})"; // An exception would end the watch in silence.
+        }
     }
 
     private Renewable<SslStreamCertificateContext> Follow(CertificateFile file) => Follow(

@@ -78,6 +78,11 @@ internal sealed class TransportLog(ILoggingAdapter log, TimeProvider time)
         "The certificate of this node, {Subject}, expired at {Expiry}, so peers will refuse new connections. Renew it",
         own.Subject, own.NotAfter.ToUniversalTime().ToString("u", CultureInfo.InvariantCulture));
 
+    public void ChainIsRefused(X509Certificate2 own, string cause) => log.Warning(
+        "The certificate chain of this node, {Subject}, {Cause}, so peers with the same authorities will refuse new "
+        + "connections. Correct the certificate, its chain or the authorities",
+        own.Subject, cause);
+
     private bool ShouldWarn(string? host, string cause)
     {
         lock (_lock)

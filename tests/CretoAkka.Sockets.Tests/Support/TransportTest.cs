@@ -39,7 +39,7 @@ public abstract class TransportTest(Certificates certificates) : IAsyncLifetime
     };
 
     /// <summary>The clock of the socket transports that run without Akka's protocol.</summary>
-    protected FakeTimeProvider Time { get; } = new();
+    protected FakeTimeProvider Time { get; } = new(Authority.Now);
 
     public Task InitializeAsync() => Task.CompletedTask;
 
