@@ -30,6 +30,11 @@ internal sealed class CertificateFile
 
     public string Path { get; }
 
+    /// <summary>Builds a certificate's chain, and allows downloads only if its issuer is missing.</summary>
+    /// <remarks>.NET would also download the root, which peers do not need, and wait for a silent server.</remarks>
+    public static SslStreamCertificateContext WithChain(X509Certificate2 own, X509Certificate2Collection issuers) =>
+        SslStreamCertificateContext.Create(own, issuers, offline: issuers.Any(issuer => issuer.Subject == own.Issuer));
+
     public Snapshot<SslStreamCertificateContext> Read()
     {
         var file = File.ReadAllBytes(Path);
@@ -46,7 +51,7 @@ internal sealed class CertificateFile
         var all = X509CertificateLoader.LoadPkcs12Collection(file, _password, _flags);
         var own = all.LastOrDefault(certificate => certificate.HasPrivateKey)
             ?? throw new CryptographicException("The file has no private key.");
-        return SslStreamCertificateContext.Create(own, all);
+        return WithChain(own, all);
     }
 
     private SslStreamCertificateContext FromPem(string certificates, string key)

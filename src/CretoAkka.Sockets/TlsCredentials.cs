@@ -90,7 +90,7 @@ internal sealed class TlsCredentials
         var issuers = _authorities?.Get() ?? [];
         return new(
             [.. issuers.Prepend(own).SelectMany(certificate => certificate.RawData)],
-            () => SslStreamCertificateContext.Create(new X509Certificate2(own), issuers));
+            () => CertificateFile.WithChain(new X509Certificate2(own), issuers));
     }
 
     private static Snapshot<X509Certificate2Collection> ReadAuthorities(string path)
