@@ -5,6 +5,10 @@ import { bytes, byName, count, countdown, percent, rate, time } from "./format.j
 import { isTroubled, latencies, positionOf, silence, undelivered, worst } from "./circuit.js";
 import { sinceOf, whatToDo } from "./trouble.js";
 
+const modeWords = new Map([
+  ["Automatic", "automatic"], ["ObserveOnly", "observe-only"], ["Off", "mode off"], ["ForcedClosed", "forced closed"],
+]);
+
 const classes = ["critical", "normal", "bulk"];
 
 // Cards do not change places under the hand that is about to press one of their buttons.
@@ -123,7 +127,7 @@ class Card {
     setClass(this.state, `pill tone-${position.tone}`);
     const isWell = isTroubled(circuit) ? "" : " well";
     setClass(this.root, `panel card tone-${position.tone}${isWell}${stream.flow === "live" ? "" : " faded"}`);
-    setText(this.mode, circuit.mode === "Automatic" ? "automatic" : "by an operator");
+    setText(this.mode, modeWords.get(circuit.mode) ?? "by an operator");
     setHidden(this.mode, circuit.mode === "Automatic");
     this.fillNow(circuit, stream.age);
     this.fillTrouble(circuit, stream.now, runbook);
