@@ -38,7 +38,7 @@ public sealed partial class PeerCircuits
     public bool UpdateSettings(PeerId peer, PeerSettings settings)
     {
         ArgumentNullException.ThrowIfNull(settings);
-        return _peers.Update(peer, settings);
+        return _updater.Update(peer, settings);
     }
 
     /// <summary>
@@ -57,7 +57,7 @@ public sealed partial class PeerCircuits
     public bool UpdateSettings(PeerSettings settings)
     {
         ArgumentNullException.ThrowIfNull(settings);
-        return _peers.Update(settings);
+        return _updater.Update(settings);
     }
 
     /// <summary>
@@ -123,7 +123,7 @@ public sealed partial class PeerCircuits
             throw new CretoConfigurationException(refused);
         if (MembershipOf(settings) is { } membership)
             Declare(membership);
-        _peers.Replace(settings);
+        _updater.Replace(settings);
         _log.Warning("Settings changed: {Changes}", string.Join(", ", changes));
         return true;
     }

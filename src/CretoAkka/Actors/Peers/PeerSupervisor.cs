@@ -302,7 +302,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
                 _commands.UpdatePeer(m.Peer, m.Address);
                 return new PeerUpdated(m.Peer);
             case UpdateSettings m:
-                return new SettingsUpdated(m.Peer, _peers.Update(m.Peer, m.Settings));
+                return new SettingsUpdated(m.Peer, _commands.UpdateSettings(m.Peer, m.Settings));
             case RemovePeer:
                 return _peers.Remove(command.Peer)
                     ? new PeerRemoved(command.Peer)
@@ -362,6 +362,9 @@ internal interface IPeerCommands
 
     /// <inheritdoc cref="PeerCircuits.UpdatePeer"/>
     void UpdatePeer(PeerId peer, string address);
+
+    /// <inheritdoc cref="PeerCircuits.UpdateSettings(PeerId, PeerSettings)"/>
+    bool UpdateSettings(PeerId peer, PeerSettings settings);
 
     /// <summary>Sends a message to every peer, as <see cref="PeerCircuits.Broadcast"/> does.</summary>
     void Broadcast(object payload, MessageTraits? traits, Route? route);

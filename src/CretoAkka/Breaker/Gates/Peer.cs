@@ -39,6 +39,12 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// <summary>Whether the peer has the name of this node. Set before other threads see the peer.</summary>
     public bool IsSelf { get; set; }
 
+    /// <summary>Whether the peer got settings in code, which a reload leaves alone. Needs the table's lock.</summary>
+    public bool HasOwnSettings { get; set; }
+
+    /// <summary>Whether the peer was added before the settings listed it. Needs the table's lock.</summary>
+    public bool WasAddedInCode { get; set; }
+
     /// <summary>The settings of the peer. Only its gate changes them.</summary>
     public PeerSettings Settings { get => _settings; set => _settings = value; }
 
