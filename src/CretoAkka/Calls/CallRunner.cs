@@ -147,11 +147,8 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         var hasFloor = options is { HasTimeoutFloor: true } && samples == gate.Latency;
         if (hasFloor)
             samples.Calls.IncludesHttp = true;
-        var needsBase = hasFloor || !isClosed || samples.Calls.NeedsBaseTimeout(settings);
-        var timeout = needsBase ? AtLeastBaseTimeout(gate, samples) : samples.Timeout;
-        if (options is { WaitsForPeer: true })
-            timeout = settings.AdaptiveTimeout?.MaxTimeout ?? timeout;
-        return samples.Calls.Lengthen(timeout, settings, slots.SweptAt);
+        var longest = options is { WaitsForPeer: true } ? settings.AdaptiveTimeout?.MaxTimeout : null;
+        return samples.Calls.Next(longest ?? samples.Timeout, settings, hasFloor || !isClosed, slots.SweptAt);
     }
 
     private static Circuit? AdmitProbe(
@@ -160,7 +157,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         admission = new(gate.Circuit.Generation, Counter: null, HasPermit: false);
         if (options is { WaitsForPeer: true } && gate.Circuit.Mode == CircuitMode.Automatic)
             return null;
-        var usual = AtLeastBaseTimeout(gate, gate.Latency);
+        var usual = Core.Times.Max(gate.Latency.Timeout, gate.Peer.Settings.AdaptiveTimeout?.BaseTimeout ?? default);
         // The circuit waits for a probe as long as its timeout, so that must be finite even if the caller ends it.
         if (options?.MaxWait <= usual)
             timeout = Core.Times.Min(timeout, NodeClock.SaturatingAdd(usual, usual));
@@ -168,13 +165,6 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
             return gate.Admit(now, timeout, out admission);
         return gate.AdmitWithoutPermit(options.MaxWait == TimeSpan.MaxValue ? null : (now, usual));
     }
-
-    // After an outage a peer has to catch up, so its calls are slower than the samples from which its timeout was
-    // computed. See also CallOptions.HasTimeoutFloor.
-    private static TimeSpan AtLeastBaseTimeout(CircuitGate gate, LatencyRecorder samples) =>
-        gate.Peer.Settings.AdaptiveTimeout is { BaseTimeout: var minimum } && minimum > samples.Timeout
-            ? minimum
-            : samples.Timeout;
 
     private LatencyRecorder RecorderOf(CircuitGate gate, string kind)
     {

@@ -59,11 +59,20 @@ internal sealed class CallTimeouts
         && (_floor.HasLearned || !policy.ShortensCalls || Answers < policy.MinSamples
             || settings.Circuit.Mode != CircuitMode.Automatic);
 
-    /// <summary>Returns whether the next call gets at least the base timeout.</summary>
-    public bool NeedsBaseTimeout(PeerSettings settings) => Answers < settings.AdaptiveTimeout?.MinSamples
-        || settings.Circuit.Mode is CircuitMode.ObserveOnly or CircuitMode.Off;
+    /// <summary>Returns the timeout that the next call gets, and that is shown for it.</summary>
+    /// <param name="adaptive">The timeout that follows from the latencies.</param>
+    /// <param name="settings">The settings of the peer.</param>
+    /// <param name="needsBase">Whether the call gets at least the base timeout, like a probe or an HTTP call.</param>
+    /// <param name="now">The current time.</param>
+    public TimeSpan Next(TimeSpan adaptive, PeerSettings settings, bool needsBase, TimeSpan now)
+    {
+        needsBase |= settings.Circuit.Mode is CircuitMode.ObserveOnly or CircuitMode.Off;
+        if (settings.AdaptiveTimeout is { } policy && (needsBase || Answers < policy.MinSamples))
+            adaptive = Times.Max(adaptive, policy.BaseTimeout);
+        return Lengthen(adaptive, settings, now);
+    }
 
-    /// <summary>Returns the timeout of a call that has none of its own. A fixed timeout stays as it is.</summary>
+    /// <summary>Returns the usual timeout of a call that has none of its own. A fixed timeout stays as it is.</summary>
     public TimeSpan Lengthen(TimeSpan timeout, PeerSettings settings, TimeSpan now)
     {
         if (settings.AdaptiveTimeout is not { } policy)

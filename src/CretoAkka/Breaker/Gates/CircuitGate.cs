@@ -86,11 +86,8 @@ internal sealed class CircuitGate
     public LatencyStats LatencyStats => Latency.Stats with { Timeout = CallTimeout };
 
     /// <inheritdoc cref="PeerReport.NextCallTimeout"/>
-    public TimeSpan NextCallTimeout => Peer.Settings.AdaptiveTimeout is { } policy
-        && (Circuit.State != CircuitState.Closed || Latency.Calls.NeedsBaseTimeout(Peer.Settings)
-            || Latency.Calls.IncludesHttp)
-        ? Core.Times.Max(CallTimeout, policy.BaseTimeout)
-        : CallTimeout;
+    public TimeSpan NextCallTimeout => Latency.Calls.Next(
+        Latency.Timeout, Peer.Settings, needsBase: !Circuit.AdmitsFreely || Latency.Calls.IncludesHttp, Now);
 
     /// <summary>The latencies and the adaptive timeout of each kind of call.</summary>
     public CallKinds Kinds { get; } = new();
