@@ -1,6 +1,7 @@
 using CretoAkka.Calls;
 using CretoAkka.Circuits;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Gates;
 
 namespace CretoAkka;
 

@@ -25,8 +25,16 @@ internal sealed class ClientStream(CircuitGate gate)
         if (Interlocked.Exchange(ref _hasOutcome, 1) != 0 && !(outcome == Outcome.Success && WantsResponse))
             return;
         if (outcome == Outcome.Success)
+        {
             gate.Peer.HealthCheck?.OnCallSucceeded(_waitsSince);
-        gate.CompleteWithoutPermit(outcome, FailureCause.Exception, _waitsSince, isUnanswered);
+            gate.Latency.Answered(gate.Now);
+        }
+        gate.Record(new(outcome, FailureCause.Exception)
+        {
+            Admission = new(gate.Circuit.Generation, Counter: null, HasPermit: false),
+            StartedAt = _waitsSince,
+            IsUnanswered = isUnanswered,
+        });
         _waitsSince = gate.Now; // The next response counts also if a new epoch has begun since the stream's start.
     }
 

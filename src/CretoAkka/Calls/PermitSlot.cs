@@ -208,16 +208,17 @@ internal abstract class PermitSlot(SlotTable table)
         if (_voided)
             return CompletionReply.Stale;
         if (_samples is not { } samples)
-            return Gate.CompleteCheck(_admission, outcome, cause);
+            return Record(outcome, cause, isSlow: false);
         if (outcome == Outcome.Success)
             Gate.Peer.HealthCheck?.OnCallSucceeded(_startedAt);
-        if (!_admission.HasPermit)
-            return Gate.CompleteWithoutPermit(outcome, cause, _startedAt, IsUnanswered);
-        if (outcome != Outcome.Neutral)
+        if (outcome != Outcome.Neutral && _admission.HasPermit)
             Measure(samples, outcome, cause, now);
-        if (outcome == Outcome.Success && _timing != CallTiming.Untimed && Gate.IsSlow(now - _startedAt))
-            return Gate.CompleteSlow(_admission);
-        return Gate.Complete(_admission, outcome, cause, new TimeSpan(_deadline), _stripe, IsUnanswered);
+        else if (outcome == Outcome.Success)
+            Gate.Latency.Answered(now);
+        var isSlow = outcome == Outcome.Success && _timing != CallTiming.Untimed && Gate.IsSlow(now - _startedAt);
+        return outcome == Outcome.Success && !isSlow && _admission.Counter is { } counter
+            ? Gate.CountSuccess(counter, _stripe)
+            : Record(outcome, cause, isSlow && _admission.HasPermit);
     }
 
     /// <summary>Ends the permit if its deadline has passed.</summary>
@@ -294,6 +295,19 @@ internal abstract class PermitSlot(SlotTable table)
     protected virtual void Closed()
     {
     }
+
+    // If this method were inlined, its caller would have to zero the report's stack space even on the fast path.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private CompletionReply Record(Outcome outcome, FailureCause cause, bool isSlow) => IsCheck
+        ? Gate.CompleteProbe(_admission, outcome, cause)
+        : Gate.Record(new(outcome, cause)
+        {
+            Admission = _admission,
+            StartedAt = _startedAt,
+            Deadline = new(_deadline),
+            IsSlow = isSlow,
+            IsUnanswered = IsUnanswered,
+        });
 
     // An exception is not an answer, so its latency is not sampled. Otherwise calls that fail at once would shorten the
     // timeout for calls that succeed.

@@ -1,4 +1,5 @@
 using CretoAkka.Core.Queues;
+using CretoAkka.Gates;
 using CretoAkka.Metrics;
 using CretoAkka.Tests.Support;
 

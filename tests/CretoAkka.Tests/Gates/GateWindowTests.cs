@@ -43,7 +43,7 @@ public sealed class GateWindowTests
         Gate.Reset();
 
         Gate.Complete(failed, Outcome.Failure, default, default);
-        Gate.CompleteSlow(slow);
+        Gate.Record(new(Outcome.Success) { Admission = slow, IsSlow = true });
 
         Assert.Equal(0, Gate.Average.Value);
         AddBadOutcome("calls");
@@ -68,7 +68,7 @@ public sealed class GateWindowTests
         Assert.True(Gate.IsTimed);
         Gate.ApplySettings(Gate.Peer.Settings with { SlowCalls = null });
 
-        Gate.CompleteSlow(admission);
+        Gate.Record(new(Outcome.Success) { Admission = admission, IsSlow = true });
 
         Assert.Equal((1, 0, false), (Gate.Stats().Successes, Gate.Stats().Failures, Gate.IsTimed));
     }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Gates;
 using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Gates;

@@ -254,14 +254,14 @@ internal sealed class CircuitGate
     /// <param name="now">The current time.</param>
     /// <param name="timeout">How long the call may take.</param>
     /// <param name="admission">
-    /// If the call is admitted, the value to pass to <c>Complete</c> when the call ends.
+    /// If the call is admitted, the value to report with the outcome when the call ends.
     /// </param>
     public bool TryAdmit(TimeSpan now, TimeSpan timeout, out Admission admission) =>
         Admit(now, timeout, out admission) is null;
 
     /// <summary>Asks for a permit without reading the clock. Succeeds only while the circuit is closed.</summary>
     /// <param name="admission">
-    /// If the call is admitted, the value to pass to <c>Complete</c> when the call ends.
+    /// If the call is admitted, the value to report with the outcome when the call ends.
     /// </param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryAdmitFreely(out Admission admission)
@@ -384,132 +384,76 @@ internal sealed class CircuitGate
 
     // Outcomes.
 
-    /// <summary>Records the outcome of an admitted call.</summary>
-    /// <param name="admission">The value that the gate returned when it admitted the call.</param>
-    /// <param name="outcome">How the call ended.</param>
-    /// <param name="cause">The kind of failure, if the outcome is a failure.</param>
-    /// <param name="deadline">The time by which the call had to end.</param>
-    /// <param name="stripe">
-    /// The counter stripe in which a success is counted. Null selects the stripe of the current processor.
-    /// </param>
-    /// <param name="isUnanswered">Whether a failed call got no answer, and so earns an early probe.</param>
-    public CompletionReply Complete(
-        in Admission admission,
-        Outcome outcome,
-        FailureCause cause,
-        TimeSpan deadline,
-        int? stripe = null,
-        bool isUnanswered = false) =>
-        outcome == Outcome.Success && admission.Counter is { } counter
-            ? CountSuccess(counter, stripe)
-            : CompleteLocked(admission, outcome, cause, deadline, isUnanswered);
-
-    // If this method were inlined, Complete would have to zero its stack space on every call, even on the fast path.
-    [MethodImpl(MethodImplOptions.NoInlining)]
-    private CompletionReply CompleteLocked(
-        in Admission admission, Outcome outcome, FailureCause cause, TimeSpan deadline, bool isUnanswered)
-    {
-        lock (_lock)
-        {
-            var now = AdvanceTime();
-            if (admission.Generation == _circuit.Generation)
-                _probes?.Remove(deadline);
-            if (outcome == Outcome.Failure)
-                return Fail(CircuitInput.Fail(admission.Generation, cause) with { IsUnanswered = isUnanswered }, now);
-            var input = outcome == Outcome.Success
-                ? CircuitInput.Succeed(admission.Generation)
-                : CircuitInput.Ignore(admission.Generation);
-            return Settle(_circuit.Step(input, now, _policy), outcome, cause, now);
-        }
-    }
-
     /// <summary>Whether the duration of every call is needed, for the slow-call rule or for metrics.</summary>
     public bool IsTimed => Peer.Settings.SlowCalls is not null || Latency.IsObserved;
 
     /// <summary>Whether a call of this duration counts as slow.</summary>
     public bool IsSlow(TimeSpan took) => Peer.Settings.SlowCalls is { } rule && took >= rule.Duration;
 
-    /// <summary>Records a call that succeeded but was slow.</summary>
-    /// <param name="admission">The value that the gate returned when it admitted the call.</param>
-    public CompletionReply CompleteSlow(in Admission admission)
+    /// <summary>Records an outcome. Only <see cref="CountSuccess"/> bypasses this method.</summary>
+    public CompletionReply Record(OutcomeReport report)
     {
         lock (_lock)
         {
             var now = AdvanceTime();
-            var failure = CircuitInput.Fail(admission.Generation, FailureCause.Slow);
-            var isCurrent = admission.Generation == _circuit.Generation;
-            if (isCurrent && _circuit.State == CircuitState.Closed && admission.Counter is { } counter)
+            if (report.Source == OutcomeSource.Session)
+                LatestProbe.Record(report.Outcome, now);
+            else if (report.Permit == _circuit.Generation)
+                _probes?.Remove(report.Deadline);
+            else if (report is { Admission.HasPermit: false, StartedAt: { } began })
+                _probes?.RemoveLong(began);
+            return report switch
             {
-                if (_windows.TripsBySlowCall(_circuit.Mode, now))
-                    return FailClosed(failure, _windows.Slow, FailureCause.Slow, now);
-                if (_circuit.Mode != CircuitMode.Off)
-                    _windows.ExpectSlowSuccess();
-                return CountSuccess(counter, stripe: null);
-            }
-            return Settle(_circuit.Step(failure, now, _policy), Outcome.Failure, FailureCause.Slow, now);
+                { Source: OutcomeSource.Bulk } => JudgeBulk(report, now),
+                { Source: OutcomeSource.Session, Permit: null } => JudgeCheck(report, now),
+                { Outcome: Outcome.Neutral, Permit: null } => CompletionReply.Recorded,
+                _ => Judge(report, now),
+            };
         }
     }
 
-    /// <summary>Records a success that the application reported without a permit.</summary>
-    /// <param name="latency">How long the work took. Null if it was not measured; it then counts as current.</param>
-    /// <param name="startedAt">When the work began, if <see cref="AdmitWithoutPermit"/> has admitted it.</param>
-    public CompletionReply ReportSuccess(TimeSpan? latency = null, TimeSpan? startedAt = null)
+    private CompletionReply Judge(OutcomeReport report, TimeSpan now)
     {
-        if (latency is { } measured)
+        var isClosed = _circuit.AdmitsFreely && (report.Permit ?? _circuit.Generation) == _circuit.Generation;
+        if (report.IsSlow && (isClosed ? _windows.TripsBySlowCall(_circuit.Mode, now) : report.Permit is not null))
+            report = report with { Outcome = Outcome.Failure, Cause = FailureCause.Slow };
+        if (isClosed && report.Outcome == Outcome.Failure)
+            return FailClosed(report, now);
+        if (isClosed && report.Outcome == Outcome.Success)
         {
-            Latency.Calls.CountAnswer();
-            Latency.Record(measured, LatencyStatus.Success, Now);
+            _windows.Succeed(report, now);
+            _average = _average.Succeed(1);
         }
-        else
-            Latency.Answered(Now);
-        lock (_lock)
-        {
-            var now = AdvanceTime();
-            if (_circuit.State == CircuitState.Closed)
-            {
-                var isSlow = latency is { } took && IsSlow(took);
-                if (isSlow && _windows.TripsBySlowCall(_circuit.Mode, now))
-                {
-                    var failure = CircuitInput.ReportFailure(now - latency, cause: FailureCause.Slow);
-                    return FailClosed(failure, _windows.Slow, FailureCause.Slow, now);
-                }
-                if (!isSlow)
-                    _windows.Slow?.Succeed(1, now);
-                _windows.Calls?.Succeed(1, now);
-                _average = _average.Succeed(1);
-            }
-            if (_circuit.State == CircuitState.Open && Peer is { TakesMessages: true, HasSession: false })
-                Tell(new SuccessWhileOpen(Peer.Id)); // The peer is not pinged, so no ping can detect its recovery.
-            var success = startedAt is { } admitted
-                ? CircuitInput.SucceedWithoutPermit(admitted)
-                : CircuitInput.ReportSuccess(now - latency.GetValueOrDefault());
-            return Settle(_circuit.Step(success, now, _policy), Outcome.Success, default, now);
-        }
+        if (report is { Outcome: Outcome.Success, Permit: null } && _circuit.State == CircuitState.Open
+            && Peer is { TakesMessages: true, HasSession: false })
+            Tell(new SuccessWhileOpen(Peer.Id)); // The peer is not pinged, so no ping can detect its recovery.
+        return Settle(_circuit.Step(report.ToInput(now), now, _policy), report, now);
     }
 
-    /// <summary>Records the outcome of work that <see cref="AdmitWithoutPermit"/> has admitted.</summary>
-    public CompletionReply CompleteWithoutPermit(Outcome outcome, FailureCause cause, TimeSpan began, bool isUnanswered)
+    // A health check without a permit can end the open period and probe the circuit, but never opens a closed circuit.
+    private CompletionReply JudgeCheck(in OutcomeReport check, TimeSpan now)
     {
-        lock (_lock)
-            _probes?.RemoveLong(began);
-        return outcome switch
-        {
-            Outcome.Success => ReportSuccess(latency: null, began),
-            Outcome.Failure => ReportFailure(began, cause, isUnanswered),
-            _ => CompletionReply.Recorded,
-        };
+        if (check.Admission?.Generation != _circuit.Generation)
+            return CompletionReply.Stale;
+        if (check.Outcome == Outcome.Success)
+            Answer(now);
+        var isProbe = check.Outcome == Outcome.Success
+            || (check.Outcome == Outcome.Failure && _recovery.IsDraining && _circuit.ProbesInFlight == 0);
+        return isProbe && _circuit.State == CircuitState.HalfOpen ? Judge(check, now) : CompletionReply.Recorded;
     }
 
-    /// <summary>Records a failure without a permit. A start of null means now.</summary>
-    public CompletionReply ReportFailure(
-        TimeSpan? startedAt, FailureCause cause = FailureCause.Reported, bool isUnanswered = false)
+    // Bulk messages only have a run of failures of their own, and appear in no window or total.
+    private CompletionReply JudgeBulk(in OutcomeReport report, TimeSpan now)
     {
-        var failure = CircuitInput.ReportFailure(startedAt, cause: cause) with { IsUnanswered = isUnanswered };
-        lock (_lock)
-            return Fail(failure, AdvanceTime());
+        var current = report with { Admission = new(_circuit.Generation, Counter: null) };
+        Commit(_circuit.Step(current.ToInput(now), now, _policy), now);
+        return CompletionReply.Recorded;
     }
 
-    private CompletionReply CountSuccess(GenerationCounter counter, int? stripe)
+    /// <summary>Counts the quick success of a call that a closed circuit has admitted. Usually takes no lock.</summary>
+    /// <param name="counter">The counter of the call's admission.</param>
+    /// <param name="stripe">The stripe of that counter. Null selects the stripe of the current processor.</param>
+    public CompletionReply CountSuccess(GenerationCounter counter, int? stripe)
     {
         var published = _published;
         if (published.Circuit.Mode == CircuitMode.Off && ReferenceEquals(published.Counter, counter))
@@ -537,20 +481,11 @@ internal sealed class CircuitGate
         return CompletionReply.Recorded;
     }
 
-    private CompletionReply Fail(in CircuitInput failure, TimeSpan now)
-    {
-        var isCurrent = failure.Kind == CircuitInput.What.ReportFailure || failure.Generation == _circuit.Generation;
-        var window = failure.Source == OutcomeSource.Session ? _windows.Session : _windows.Calls;
-        return isCurrent && _circuit.State == CircuitState.Closed
-            ? FailClosed(failure, window, failure.Cause, now)
-            : Settle(_circuit.Step(failure, now, _policy), Outcome.Failure, failure.Cause, now);
-    }
-
     // The decision to open depends on the number of successes so far. If another thread counts a success while the
     // decision is being made, sealing the counter fails and the loop decides again.
-    private CompletionReply FailClosed(
-        in CircuitInput input, OutcomeWindow? window, FailureCause cause, TimeSpan now)
+    private CompletionReply FailClosed(in OutcomeReport report, TimeSpan now)
     {
+        var (input, window) = (report.ToInput(now), _windows.OfFailure(report));
         while (true)
         {
             var seen = FlushSuccesses(now);
@@ -564,7 +499,7 @@ internal sealed class CircuitGate
             }
             _average = average;
             RecordInWindow(window, step, now);
-            var reply = Settle(step, Outcome.Failure, cause, now);
+            var reply = Settle(step, report, now);
             NotifyRefusal(refusal, step.Observed, now);
             return reply;
         }
@@ -580,20 +515,19 @@ internal sealed class CircuitGate
             window?.Clear(); // Otherwise each further failure would announce the same trip again.
     }
 
-    private CompletionReply Settle(in CircuitStep step, Outcome outcome, FailureCause cause, TimeSpan now)
+    private CompletionReply Settle(in CircuitStep step, in OutcomeReport report, TimeSpan now)
     {
         if (step.Reply == CircuitReply.Stale)
             _counters.IncrementStale();
         else if (_circuit.Mode != CircuitMode.Off)
-            _counters.Increment(outcome, cause);
+            _counters.Increment(report.Outcome, report.Cause);
         if (step.Reply != CircuitReply.Stale && _circuit.State == CircuitState.HalfOpen)
-            LatestProbe.Record(outcome, now);
+            LatestProbe.Record(report.Outcome, now);
         Commit(step, now);
         return step.Reply == CircuitReply.Stale ? CompletionReply.Stale : CompletionReply.Recorded;
     }
 
-    // Outcomes of pings, health checks and markers (session messages that the peer must acknowledge in time). Their
-    // failures are counted separately from the failures of calls.
+    // Pings and markers (session messages that the peer must acknowledge in time).
 
     /// <summary>
     /// Sets the interval between markers. If markers are rare, the session's failure window is lengthened so that it
@@ -615,68 +549,6 @@ internal sealed class CircuitGate
             var reply = Commit(_circuit.Step(CircuitInput.Admit(timeout, OutcomeSource.Session), now, _policy), now);
             admission = new(_circuit.Generation, null);
             return reply == CircuitReply.Admitted;
-        }
-    }
-
-    /// <summary>
-    /// Records that a bulk message arrived at the peer or was lost. A lost bulk message never opens the circuit.
-    /// </summary>
-    public void CountBulk(bool arrived)
-    {
-        lock (_lock)
-        {
-            var now = AdvanceTime();
-            var generation = _circuit.Generation;
-            var input = arrived
-                ? CircuitInput.Succeed(generation, OutcomeSource.Bulk)
-                : CircuitInput.Fail(generation, FailureCause.Loss, OutcomeSource.Bulk);
-            Commit(_circuit.Step(input, now, _policy), now);
-        }
-    }
-
-    /// <summary>Records the outcome of a ping or a marker.</summary>
-    public CompletionReply CompleteProbe(in Admission admission, Outcome outcome, FailureCause cause)
-    {
-        lock (_lock)
-        {
-            var now = AdvanceTime();
-            var generation = admission.Generation;
-            LatestProbe.Record(outcome, now);
-            if (outcome == Outcome.Failure)
-                return Fail(CircuitInput.Fail(generation, cause, OutcomeSource.Session), now);
-
-            if (outcome == Outcome.Success && generation == _circuit.Generation && _circuit.AdmitsFreely)
-            {
-                _windows.Session?.Succeed(1, now);
-                _average = _average.Succeed(1);
-            }
-            var input = outcome == Outcome.Success
-                ? CircuitInput.Succeed(generation, OutcomeSource.Session)
-                : CircuitInput.Ignore(generation);
-            return Settle(_circuit.Step(input, now, _policy), outcome, cause, now);
-        }
-    }
-
-    /// <summary>Records the outcome of a health check. Only a check of a closed circuit has a permit.</summary>
-    public CompletionReply CompleteCheck(in Admission admission, Outcome outcome, FailureCause cause)
-    {
-        if (admission.HasPermit)
-            return CompleteProbe(admission, outcome, cause);
-        lock (_lock)
-        {
-            var now = AdvanceTime();
-            LatestProbe.Record(outcome, now);
-            if (admission.Generation != _circuit.Generation)
-                return CompletionReply.Stale;
-            if (outcome == Outcome.Success)
-                Answer(now);
-            var isOverruled = outcome == Outcome.Failure && _recovery.IsDraining && _circuit.ProbesInFlight == 0;
-            if (_circuit.State != CircuitState.HalfOpen || (outcome != Outcome.Success && !isOverruled))
-                return CompletionReply.Recorded;
-            var probe = isOverruled
-                ? CircuitInput.ReportFailure(cause: cause)
-                : CircuitInput.SucceedWithoutPermit(now, OutcomeSource.Session);
-            return Settle(_circuit.Step(probe, now, _policy), outcome, cause, now);
         }
     }
 

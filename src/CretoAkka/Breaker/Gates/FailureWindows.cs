@@ -11,9 +11,6 @@ internal sealed class FailureWindows(PeerSettings settings, FailureRateRule? ses
 {
     // Created on first use: most peers have no session.
     private OutcomeWindow? _session;
-
-    // The number of slow successes that are already in the Slow window but that the gate has not flushed yet.
-    private long _slowUnflushed;
     private long _markerInterval;
 
     /// <summary>The window of call outcomes, for the failure rate of calls. Null while that rule is off.</summary>
@@ -49,15 +46,20 @@ internal sealed class FailureWindows(PeerSettings settings, FailureRateRule? ses
     public void Flush(long successes, TimeSpan now)
     {
         Calls?.Succeed(successes, now);
-        Slow?.Succeed(Math.Max(0, successes - _slowUnflushed), now);
-        _slowUnflushed = 0;
+        Slow?.Succeed(successes, now);
     }
 
-    /// <summary>
-    /// Records that the next <see cref="Flush"/> includes a slow success. That call is already in <see cref="Slow"/>,
-    /// so the flush must not add it there again as a fast call.
-    /// </summary>
-    public void ExpectSlowSuccess() => _slowUnflushed++;
+    /// <summary>Adds a success. <see cref="TripsBySlowCall"/> has added a slow one to <see cref="Slow"/>.</summary>
+    public void Succeed(in OutcomeReport success, TimeSpan now)
+    {
+        (success.Source == OutcomeSource.Session ? Session : Calls)?.Succeed(1, now);
+        if (success is { Source: OutcomeSource.Calls, IsSlow: false })
+            Slow?.Succeed(1, now);
+    }
+
+    /// <summary>Returns the window in which a failure counts.</summary>
+    public OutcomeWindow? OfFailure(in OutcomeReport failure) =>
+        failure.IsSlow ? Slow : failure.Source == OutcomeSource.Session ? Session : Calls;
 
     /// <summary>
     /// Checks whether one more slow call opens the circuit. A call that does not open the circuit is added to
@@ -80,7 +82,6 @@ internal sealed class FailureWindows(PeerSettings settings, FailureRateRule? ses
     /// </param>
     public void StartGeneration(bool keepOutcomes)
     {
-        _slowUnflushed = 0;
         if (keepOutcomes)
             return;
         Calls?.Clear();
