@@ -415,7 +415,8 @@ internal sealed class CircuitGate
     private CompletionReply Judge(OutcomeReport report, TimeSpan now)
     {
         var isClosed = _circuit.AdmitsFreely && (report.Permit ?? _circuit.Generation) == _circuit.Generation;
-        if (report.IsSlow && (isClosed ? _windows.TripsBySlowCall(_circuit.Mode, now) : report.Permit is not null))
+        var isProbe = _circuit.State == CircuitState.HalfOpen;
+        if (report.IsSlow && (isProbe || (isClosed && _windows.TripsBySlowCall(_circuit.Mode, now))))
             report = report with { Outcome = Outcome.Failure, Cause = FailureCause.Slow };
         if (isClosed && report.Outcome == Outcome.Failure)
             return FailClosed(report, now);
