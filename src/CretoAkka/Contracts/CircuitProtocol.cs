@@ -206,8 +206,8 @@ public static class CircuitProtocol
 
     /// <summary>
     /// The circuit closed. Or the circuit had to stay closed, and its peer is no longer suspected because it answers
-    /// again. Not published if the circuit closed only because a less healthy peer took its slot in the isolation
-    /// budget, nor after a restart of the peer that opened no circuit.
+    /// again or an operator has reset it. Not published if the circuit closed only because a less healthy peer took its
+    /// slot in the isolation budget, nor after a restart of the peer that opened no circuit.
     /// </summary>
     /// <remarks>
     /// The queue does not wait for subscribers, so call <see cref="PeerCircuits.AdvanceWatermark"/> at each checkpoint.

@@ -53,7 +53,7 @@ internal sealed class OutageLog(CircuitGate gate, ILoggingAdapter log)
     }
 
     public void OnSuspectRecovered() => log.Warning(
-        "Circuit {Peer} works again, and is no longer suspected, after {Seconds} s. Messages lost meanwhile: {Count}",
+        "Circuit {Peer} is no longer suspected, after {Seconds} s. Messages lost meanwhile: {Count}",
         gate.Peer.Id, Seconds, Lost);
 
     private void Track(in CircuitStats stats)

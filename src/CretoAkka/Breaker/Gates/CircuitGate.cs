@@ -525,6 +525,8 @@ internal sealed class CircuitGate
         if (step.Reply != CircuitReply.Stale && _circuit.State == CircuitState.HalfOpen)
             LatestProbe.Record(report.Outcome, now);
         Commit(step, now);
+        if (report.Outcome == Outcome.Success)
+            Trust(now);
         return step.Reply == CircuitReply.Stale ? CompletionReply.Stale : CompletionReply.Recorded;
     }
 
@@ -651,12 +653,8 @@ internal sealed class CircuitGate
     // Clears the suspicion once the peer's average has recovered, unless the peer is proven faulty.
     private void Trust(TimeSpan now)
     {
-        if (!_circuit.IsSuspected || _average.Value >= IsolationPolicy.TrustBelow || _lease.IsCharged)
-            return;
-        var hasRecovered = _isSuspectedOfFailing;
-        Commit(_circuit.Step(CircuitInput.Trust(), now, _policy), now);
-        if (hasRecovered)
-            Tell(new SuspectRecovered(Peer.Id));
+        if (_circuit.IsSuspected && _average.Value < IsolationPolicy.TrustBelow && !_lease.IsCharged)
+            Commit(_circuit.Step(CircuitInput.Trust(), now, _policy), now);
     }
 
     // Settings that change while the circuit is in use.
@@ -798,6 +796,7 @@ internal sealed class CircuitGate
         if (ReferenceEquals(before, after))
             return step.Reply;
 
+        var hasRecovered = _isSuspectedOfFailing && after is { IsSuspected: false, State: CircuitState.Closed };
         _isSuspectedOfFailing =
             after.IsSuspected && (_isSuspectedOfFailing || _average.Value >= IsolationPolicy.TrustBelow);
         _circuit = after;
@@ -809,6 +808,8 @@ internal sealed class CircuitGate
         _lease.Update(before, after, now);
         if (before.Deadline != after.Deadline)
             Tell(new DeadlineMoved(Peer.Id));
+        if (hasRecovered && !_lease.IsCharged)
+            Tell(new SuspectRecovered(Peer.Id));
         return step.Reply;
     }
 

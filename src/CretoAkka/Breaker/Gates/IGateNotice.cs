@@ -46,7 +46,7 @@ internal sealed record TripRefused(PeerId Peer, TransitionCause Cause, Isolation
         : "no more members may be cut off. Repair one, or check creto.quorum.fault-model and creto.quorum.max-open";
 }
 
-/// <summary>A peer that was suspected answers again.</summary>
+/// <summary>A peer that was suspected answers again, or an operator has ended the suspicion.</summary>
 internal sealed record SuspectRecovered(PeerId Peer) : IGateNotice;
 
 /// <summary>The gate has applied new settings.</summary>
