@@ -63,7 +63,7 @@ public sealed partial class PeerCircuits
 
     /// <summary>
     /// Reports that the peer succeeded after <paramref name="latency"/>, for work that had no permit. The latency also
-    /// counts for the adaptive timeout.
+    /// counts for the adaptive timeout of calls.
     /// </summary>
     /// <param name="peer">The peer. It is added if it is unknown.</param>
     /// <param name="latency">How long the work took, at least zero. Also used to calculate when the work began.</param>
@@ -96,8 +96,8 @@ public sealed partial class PeerCircuits
     }
 
     /// <summary>
-    /// Reports a latency that the application measured. It counts for the adaptive timeout, but is neither success nor
-    /// failure.
+    /// Reports a latency that the application measured. It counts for the adaptive timeouts of calls and of the
+    /// session, but is neither success nor failure.
     /// </summary>
     /// <param name="peer">The peer. It is added if it is unknown.</param>
     /// <param name="latency">The measured time, at least zero.</param>
@@ -107,6 +107,6 @@ public sealed partial class PeerCircuits
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(latency, TimeSpan.Zero);
         var gate = _peers.GetOrAdd(peer);
-        gate.Latency.Report(latency, gate.Now);
+        gate.Latency.Report(gate.Peer, latency, gate.Now);
     }
 }

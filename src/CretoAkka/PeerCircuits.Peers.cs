@@ -222,7 +222,8 @@ public sealed partial class PeerCircuits
         var (liveness, now) = (gate.Peer.Liveness, gate.Now);
         var lastAnswerAt = new[] { liveness.LastAckAt, gate.Latency.LastAnswer }.Max();
         var waited = now - liveness.SilentSince;
-        var isOverdue = waited > gate.Latency.Timeout && waited > Settings.Session.MinTimeout;
+        var isOverdue = waited > (gate.Latency.Session ?? gate.Latency).Timeout
+            && waited > Settings.Session.MinTimeout;
         var hasTripped = lastAnswerAt <= liveness.TrippedAt && gate.Circuit is
         {
             State: not CircuitState.Closed,

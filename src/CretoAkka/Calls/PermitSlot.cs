@@ -321,8 +321,8 @@ internal abstract class PermitSlot(SlotTable table)
         if (_timing == CallTiming.Untimed)
             return;
         var latency = now - _startedAt;
-        // A timeout is a sample, so that the adaptive timeout can grow. The session shares these samples, and must not
-        // inherit a lengthened timeout.
+        // A timeout is a sample, so that the adaptive timeout can grow. It counts without its lengthening, which
+        // would otherwise feed on itself.
         if (_timing == CallTiming.Sampled && (isAnswer || cause == FailureCause.Timeout))
             samples.Keep(isAnswer ? latency : Times.Min(latency, BareTimeout));
         if (Gate.Latency.IsObserved)

@@ -43,7 +43,7 @@ internal static class CircuitCommands
 
     private static OutcomeTaken Sample(RecordLatency measured, CircuitGate gate)
     {
-        gate.Latency.Report(measured.Latency, gate.Now);
+        gate.Latency.Report(gate.Peer, measured.Latency, gate.Now);
         return new(measured.Peer, CompletionReply.Recorded);
     }
 }

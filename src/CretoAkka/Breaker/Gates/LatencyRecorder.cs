@@ -17,6 +17,9 @@ namespace CretoAkka.Gates;
 /// </remarks>
 internal sealed class LatencyRecorder
 {
+    /// <summary>The <see cref="Kind"/> of a session's recorder. It is unprintable, unlike any kind of call.</summary>
+    public const string SessionKind = "\0session";
+
     private const int SamplesInAverage = 8;
     private const long Never = -TimeSpan.TicksPerMillisecond;
 
@@ -33,6 +36,7 @@ internal sealed class LatencyRecorder
     private long _average;
     private long _lastAnswer = Never;
     private volatile LatencyStats _stats = Nothing;
+    private LatencyRecorder? _session;
 
     /// <summary>Creates a recorder without samples. Its timeout starts at the base timeout.</summary>
     public LatencyRecorder(PeerSettings settings, string kind = "")
@@ -55,6 +59,12 @@ internal sealed class LatencyRecorder
         get => new(Volatile.Read(ref _timeout)); // Atomic, and cheaper than Interlocked.
         set => Volatile.Write(ref _timeout, value.Ticks);
     }
+
+    /// <summary>
+    /// The latencies that the timeout of the peer's session follows: its acknowledgements and the latencies that the
+    /// application records, but no calls. Only the default recorder of a peer with a session has them.
+    /// </summary>
+    public LatencyRecorder? Session => Volatile.Read(ref _session);
 
     /// <summary>Lengthens <see cref="Timeout"/> for calls.</summary>
     public CallTimeouts Calls { get; } = new();
@@ -92,6 +102,14 @@ internal sealed class LatencyRecorder
     /// without new samples, because only that method raises the sampling rate again.
     /// </summary>
     public bool IsChoosing => Volatile.Read(ref _sampleRate) < uint.MaxValue;
+
+    /// <summary>Returns <see cref="Session"/>, and creates it if there is none.</summary>
+    public LatencyRecorder EnsureSession(Peer peer)
+    {
+        if (Session is null && Interlocked.CompareExchange(ref _session, new(peer.Settings, SessionKind), null) is null)
+            Reader?.OnNewSamples(); // Makes the reader pick up the new recorder.
+        return Session!;
+    }
 
     /// <summary>Decides whether to sample the latency of a call that starts now.</summary>
     /// <param name="turn">
@@ -131,10 +149,11 @@ internal sealed class LatencyRecorder
     }
 
     /// <summary>Records a latency that the application has measured. It counts as an answered call.</summary>
-    public void Report(TimeSpan latency, TimeSpan now)
+    public void Report(Peer peer, TimeSpan latency, TimeSpan now)
     {
         Calls.CountAnswer();
         Sample(latency, now);
+        (peer.IsPinged ? EnsureSession(peer) : Session)?.Keep(latency);
     }
 
     /// <summary>Stores a latency sample for the adaptive timeout and the statistics.</summary>

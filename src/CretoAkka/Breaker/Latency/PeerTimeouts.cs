@@ -5,8 +5,8 @@ using CretoAkka.Gates;
 namespace CretoAkka.Latency;
 
 /// <summary>
-/// The adaptive timeouts of all peers, one for each kind of call. <see cref="Recompute"/> reads the latencies that the
-/// gates have recorded, and updates each timeout. Not thread-safe, except <see cref="IsDue"/>.
+/// The adaptive timeouts of all peers, one for each session and kind of call. <see cref="Recompute"/> reads the
+/// recorded latencies, and updates each timeout. Not thread-safe, except <see cref="IsDue"/>.
 /// </summary>
 /// <remarks>Most peers are idle most of the time, so only peers with new samples are read.</remarks>
 internal sealed class PeerTimeouts
@@ -30,7 +30,9 @@ internal sealed class PeerTimeouts
     /// </summary>
     public void Track(CircuitGate gate)
     {
-        LatencyRecorder[] recorders = [gate.Latency, .. gate.Kinds.All];
+        LatencyRecorder[] recorders = gate.Latency.Session is { } session
+            ? [session, gate.Latency, .. gate.Kinds.All]
+            : [gate.Latency, .. gate.Kinds.All];
         var settings = gate.Peer.Settings;
         if (settings.AdaptiveTimeout is { } policy)
         {
@@ -101,8 +103,13 @@ internal sealed class PeerTimeouts
         return tracked;
     }
 
-    private TimeSpan MedianOf(string kind) => PeerTimeout.MedianOf(
-        _peers.Values.SelectMany(kinds => kinds).Where(p => p.Recorder.Kind == kind).Select(p => p.Timeout));
+    // A session is compared with the first timeout of each peer: that of its session, or else that of its calls.
+    private TimeSpan MedianOf(string kind) => PeerTimeout.MedianOf(kind == LatencyRecorder.SessionKind
+        ? _peers.Values.Select(kinds => kinds[0].Timeout)
+        : _peers.Values.SelectMany(kinds => kinds).Where(p => p.Recorder.Kind == kind).Select(p => p.Timeout));
+
+    private static int CountRecorders(CircuitGate gate) =>
+        gate.Kinds.All.Length + (gate.Latency.Session is null ? 1 : 2);
 
     private void Read()
     {
@@ -112,8 +119,8 @@ internal sealed class PeerTimeouts
             peer.BeginReading();
             if (peer.Recorder.Reader != peer)
                 continue; // The peer was removed after this timeout was enqueued.
-            if (_peers[peer.Gate.Peer.Id].Length <= peer.Gate.Kinds.All.Length)
-                Track(peer.Gate); // A call has used a new kind, which is not tracked yet.
+            if (_peers[peer.Gate.Peer.Id].Length < CountRecorders(peer.Gate))
+                Track(peer.Gate); // A new session or kind of call is not tracked yet.
             var (latency, timeout) = (peer.Recorder, peer.Timeout);
             if (latency.Drain(timeout) > 0)
             {

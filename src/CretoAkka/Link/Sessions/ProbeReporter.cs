@@ -17,10 +17,12 @@ internal sealed class ProbeReporter(CircuitGate gate, Action? newIncarnation = n
     public Circuit Circuit => gate.Circuit;
 
     /// <inheritdoc/>
-    public TimeSpan Timeout => gate.Latency.Timeout;
+    public TimeSpan Timeout => (gate.Peer.Settings.AdaptiveTimeout is null ? gate.Latency : Acks).Timeout;
 
     /// <inheritdoc/>
     public TimeSpan OpenTimeout => gate.Peer.Settings.Circuit.OpenTimeout;
+
+    private LatencyRecorder Acks => gate.Latency.EnsureSession(gate.Peer);
 
     /// <inheritdoc/>
     public bool TryAdmit(TimeSpan now, TimeSpan timeout, out Admission permit)
@@ -37,7 +39,7 @@ internal sealed class ProbeReporter(CircuitGate gate, Action? newIncarnation = n
     {
         if (latency is { } measured)
             gate.Latency.Record(measured, LatencyStatus.Success, now);
-        gate.Peer.Liveness.OnAck(now);
+        OnAck(latency, now);
         gate.CompleteProbe(permit, Outcome.Success, FailureCause.Unspecified);
     }
 
@@ -83,7 +85,7 @@ internal sealed class ProbeReporter(CircuitGate gate, Action? newIncarnation = n
         if (latency is { } measured)
         {
             gate.Latency.Record(measured, LatencyStatus.Failure, now);
-            gate.Peer.Liveness.OnAck(now);
+            OnAck(latency, now);
         }
         gate.CompleteProbe(permit, Outcome.Failure, cause);
     }
@@ -107,7 +109,7 @@ internal sealed class ProbeReporter(CircuitGate gate, Action? newIncarnation = n
     {
         if (latency is { } measured)
             gate.Latency.Sample(measured, now);
-        gate.Peer.Liveness.OnAck(now);
+        OnAck(latency, now);
     }
 
     /// <summary>Reports that the probe shows nothing about the peer.</summary>
@@ -133,5 +135,12 @@ internal sealed class ProbeReporter(CircuitGate gate, Action? newIncarnation = n
         newIncarnation?.Invoke();
         if (isTrusted)
             gate.Renew();
+    }
+
+    private void OnAck(TimeSpan? latency, TimeSpan now)
+    {
+        if (latency is { } measured)
+            Acks.Keep(measured);
+        gate.Peer.Liveness.OnAck(now);
     }
 }
