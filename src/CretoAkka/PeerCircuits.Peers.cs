@@ -188,7 +188,9 @@ public sealed partial class PeerCircuits
     public IReadOnlyList<PeerId> SelectAlternatives(PeerId failed, IEnumerable<PeerId> candidates)
     {
         ArgumentNullException.ThrowIfNull(candidates);
-        return _alternatives.Among(candidates.Distinct().Select(_peers.Find).OfType<CircuitGate>(), failed);
+        var known = candidates.Distinct().Select(_peers.Find).OfType<CircuitGate>().ToList();
+        known.ForEach(gate => gate.Peer.CandidateAt = gate.Now);
+        return _alternatives.Among(known, failed);
     }
 
     /// <summary>

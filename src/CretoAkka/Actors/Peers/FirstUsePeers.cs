@@ -98,7 +98,8 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
         (gate.Circuit.FailureRuns.Longest > 0, LastUse(gate));
 
     private static TimeSpan LastUse(CircuitGate gate) => Times.Max(
-        gate.Circuit.EnteredAt, Times.Max(gate.Latency.LastAnswer ?? default, gate.Peer.Liveness.HeardAt ?? default));
+        Times.Max(gate.Circuit.EnteredAt, gate.Peer.CandidateAt),
+        Times.Max(gate.Latency.LastAnswer ?? default, gate.Peer.Liveness.HeardAt ?? default));
 
     // Uses are noticed by comparing counters, because a call must not pay for reading the clock.
     private sealed class Entry(CircuitGate gate)
@@ -118,7 +119,7 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
             var uses = (count, heardAt, gate.Latency.LastAnswer);
             if (_uses != uses)
                 (_uses, _since) = (uses, now);
-            return _since;
+            return Times.Max(_since, gate.Peer.CandidateAt);
         }
     }
 }

@@ -29,6 +29,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     private volatile HealthCheck? _healthCheck;
     private SendCredit? _credit;
     private DetourIntake? _intake;
+    private long _candidateAt;
 
     /// <summary>The name of the peer.</summary>
     public PeerId Id => id;
@@ -96,6 +97,13 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
 
     /// <summary>When the peer was last asked for an acknowledgement, and when it last sent one.</summary>
     public PeerLiveness Liveness { get; } = new();
+
+    /// <summary>When the application last named the peer as a candidate. Zero if it never has.</summary>
+    public TimeSpan CandidateAt
+    {
+        get => new(Volatile.Read(ref _candidateAt));
+        set => Volatile.Write(ref _candidateAt, value.Ticks);
+    }
 
     /// <summary>The counters of the peer's calls and messages.</summary>
     public PeerCounters Counters { get; } = new();
