@@ -72,8 +72,8 @@ internal sealed class StreamWatch
         }
     }
 
-    private void Report(Status status) =>
-        _stream?.Report(CallErrors.OutcomeOf(status, _isFailure), CallErrors.IsUnavailable(status));
+    private void Report(Status status) => _stream?.Report(
+        CallErrors.OutcomeOf(status, _isFailure), CallErrors.IsUnavailable(status), new RpcException(status));
 
     private async Task WatchHeadersAsync(Task<Metadata> headers)
     {

@@ -119,9 +119,10 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
             || _caller.IsCancellationRequested || !TryEnd(_version))
             return Fail(FaultOf(faulted));
         _registration.Dispose();
-        Report(Outcome.Failure, FailureCause.Exception, Now);
+        var task = faulted.AsTask();
+        Report(Outcome.Failure, new CallError(Thrown: null, task), Now);
         ReturnUnread();
-        return faulted;
+        return new(task);
     }
 
     /// <summary>Ends the call with an exception that the operation threw before it returned a task.</summary>
@@ -194,11 +195,13 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     {
         IsUnanswered = _options?.IsUnavailable is not null
             || (_options?.Timeout is null && BareTimeout < Gate.Peer.Settings.AdaptiveTimeout?.BaseTimeout);
-        base.Expire();
-        Abandon(new CircuitTimeoutException(Gate.Peer.Id, Timeout)
+        var timeout = new CircuitTimeoutException(Gate.Peer.Id, Timeout)
         {
             Setting = CallOptions.SettingOf(_options, Gate.Peer.Settings, Timeout, IsLengthened),
-        });
+        };
+        Error = new(timeout); // The slot is not used again.
+        base.Expire();
+        Abandon(timeout);
     }
 
     /// <inheritdoc/>
@@ -322,8 +325,15 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         {
             exception = e;
         }
-        Report(outcome, FailureCause.Exception, now);
+        Report(outcome, new CallError(exception), now);
         return exception;
+    }
+
+    private void Report(Outcome outcome, CallError error, TimeSpan now)
+    {
+        Error = error;
+        Report(outcome, FailureCause.Exception, now);
+        Error = default;
     }
 
     private void ReportCancellation()

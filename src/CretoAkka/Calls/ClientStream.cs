@@ -20,7 +20,7 @@ internal sealed class ClientStream(CircuitGate gate)
     public bool WantsResponse => !HasOutcome || (_isProbe &= IsInDoubt(gate.Circuit));
 
     /// <summary>Reports an outcome. After the first, only the successes of a probe count.</summary>
-    public void Report(Outcome outcome, bool isUnanswered = false)
+    public void Report(Outcome outcome, bool isUnanswered = false, Exception? error = null)
     {
         if (Interlocked.Exchange(ref _hasOutcome, 1) != 0 && !(outcome == Outcome.Success && WantsResponse))
             return;
@@ -34,6 +34,7 @@ internal sealed class ClientStream(CircuitGate gate)
             Admission = new(gate.Circuit.Generation, Counter: null, HasPermit: false),
             StartedAt = _waitsSince,
             IsUnanswered = isUnanswered,
+            Error = new(error),
         });
         _waitsSince = gate.Now; // The next response counts also if a new epoch has begun since the stream's start.
     }

@@ -80,6 +80,9 @@ internal abstract class PermitSlot(SlotTable table)
     /// <summary>Whether the call got no answer, so that its failure earns an early probe.</summary>
     protected bool IsUnanswered { get; set; }
 
+    /// <summary>The exception of the call. Set only while its outcome is being reported.</summary>
+    protected CallError Error { get; set; }
+
     /// <summary>Whether the running permit takes its timeout from the latencies of its kind.</summary>
     protected virtual bool IsAdaptive => true;
 
@@ -307,6 +310,7 @@ internal abstract class PermitSlot(SlotTable table)
             Deadline = new(_deadline),
             IsSlow = isSlow,
             IsUnanswered = IsUnanswered,
+            Error = Error,
         });
 
     // An exception is not an answer, so its latency is not sampled. Otherwise calls that fail at once would shorten the

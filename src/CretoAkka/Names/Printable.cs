@@ -26,6 +26,10 @@ internal static class Printable
     public static string Line(string text) =>
         text.All(c => c == ' ' || IsVisible(c)) ? text : Quote(text);
 
+    /// <summary>Like <see cref="Line"/>, but keeps only the beginning of a long text.</summary>
+    public static string Shorten(string text, int maxLength = 200) =>
+        Line(text.Length > maxLength ? text[..maxLength] : text);
+
     // False for the characters that must be escaped: control and format characters (some reverse the text direction),
     // surrogates, and separators (a line break could end the log entry).
     private static bool IsVisible(char c) => char.GetUnicodeCategory(c) is not (

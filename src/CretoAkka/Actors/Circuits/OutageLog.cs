@@ -39,6 +39,10 @@ internal sealed class OutageLog(CircuitGate gate, ILoggingAdapter log)
             log.Warning(
                 "Circuit {Peer} {From} -> {To} because of {Cause}. The last health check failed: {Why}",
                 t.Peer, t.From, t.To, t.Cause, Printable.Line(t.CheckFailure!));
+        else if (t is { From: CircuitState.Closed, Error: { } error })
+            log.Warning(
+                "Circuit {Peer} {From} -> {To} because of {Cause}. The last call failed with {ErrorType}: {Why}",
+                t.Peer, t.From, t.To, t.Cause, error.GetType().Name, Printable.Shorten(error.Message));
         else if (t is { From: not CircuitState.Closed, To: not CircuitState.Closed, Stats.Mode: CircuitMode.Automatic })
             log.Debug("Circuit {Peer} {From} -> {To} because of {Cause}", t.Peer, t.From, t.To, t.Cause);
         else

@@ -524,7 +524,7 @@ internal sealed class CircuitGate
             _counters.Increment(report.Outcome, report.Cause);
         if (step.Reply != CircuitReply.Stale && _circuit.State == CircuitState.HalfOpen)
             LatestProbe.Record(report.Outcome, now);
-        Commit(step, now);
+        Commit(step, now, error: report.Error);
         if (report.Outcome == Outcome.Success)
             Trust(now);
         return step.Reply == CircuitReply.Stale ? CompletionReply.Stale : CompletionReply.Recorded;
@@ -788,7 +788,7 @@ internal sealed class CircuitGate
         return seen;
     }
 
-    private CircuitReply Commit(in CircuitStep step, TimeSpan now, bool renewed = false)
+    private CircuitReply Commit(in CircuitStep step, TimeSpan now, bool renewed = false, CallError error = default)
     {
         var (before, after) = (_circuit, step.Next);
         if (step.Observed != TransitionCause.None && after.Mode == CircuitMode.ObserveOnly)
@@ -804,7 +804,7 @@ internal sealed class CircuitGate
         if (before.Generation == after.Generation)
             _published.Circuit = after;
         else
-            StartGeneration(before, after, now, renewed);
+            StartGeneration(before, after, now, renewed, error);
         _lease.Update(before, after, now);
         if (before.Deadline != after.Deadline)
             Tell(new DeadlineMoved(Peer.Id));
@@ -815,7 +815,7 @@ internal sealed class CircuitGate
 
     // "renewed" is true if the generation changed only because the peer restarted or the epoch changed. The failure
     // windows then keep their outcomes.
-    private void StartGeneration(Circuit before, Circuit after, TimeSpan now, bool renewed)
+    private void StartGeneration(Circuit before, Circuit after, TimeSpan now, bool renewed, CallError error)
     {
         _published.Counter.Seal();
         _counters.AddSuccesses(_published.Counter.Count - _flushed);
@@ -833,7 +833,7 @@ internal sealed class CircuitGate
         if (before.State != after.State)
             _counters.Increment(before.State, after.State);
         if (before.State != after.State || before.Mode != after.Mode)
-            Tell(TransitionFrom(before.State, after, now));
+            Tell(TransitionFrom(before.State, after, now) with { Error = error.Read() });
     }
 
     private void BeginRecovery()

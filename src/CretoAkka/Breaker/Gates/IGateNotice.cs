@@ -13,7 +13,10 @@ internal interface IGateNotice : ILocalMessage
 }
 
 /// <summary>The circuit has changed its state or its mode.</summary>
-/// <remarks>If health checks have opened the circuit, <c>CheckFailure</c> says why the last one failed.</remarks>
+/// <remarks>
+/// If health checks have opened the circuit, <c>CheckFailure</c> says why the last one failed. If a call has,
+/// <c>Error</c> is its exception.
+/// </remarks>
 internal sealed record CircuitTransition(
     PeerId Peer,
     CircuitState From,
@@ -21,7 +24,8 @@ internal sealed record CircuitTransition(
     TransitionCause Cause,
     FailureCause LastFailure,
     CircuitStats Stats,
-    string? CheckFailure = null) : IGateNotice;
+    string? CheckFailure = null,
+    Exception? Error = null) : IGateNotice;
 
 /// <summary>The circuit would have opened, but its mode is ObserveOnly.</summary>
 internal sealed record TripNotTaken(PeerId Peer, TransitionCause Cause, CircuitStats Stats) : IGateNotice;

@@ -27,6 +27,9 @@ internal readonly record struct OutcomeReport(Outcome Outcome, FailureCause Caus
     /// <summary>Whether a failed call got no answer, and so earns an early probe.</summary>
     public bool IsUnanswered { get; init; }
 
+    /// <summary>The exception of a failed call, for the log.</summary>
+    public CallError Error { get; init; }
+
     /// <summary>The generation of the work's permit. Null if the work has no permit.</summary>
     public long? Permit => Admission is { HasPermit: true } admitted ? admitted.Generation : null;
 
@@ -41,6 +44,12 @@ internal readonly record struct OutcomeReport(Outcome Outcome, FailureCause Caus
         _ when Admission is null => CircuitInput.ReportSuccess(StartedAt ?? now),
         _ => CircuitInput.SucceedWithoutPermit(StartedAt ?? now, Source),
     };
+}
+
+/// <summary>The exception of a call, if any. Reading it from a task allocates, so only a trip does that.</summary>
+internal readonly record struct CallError(Exception? Thrown, Task? Faulted = null)
+{
+    public Exception? Read() => Thrown ?? Faulted?.Exception?.InnerException;
 }
 
 /// <summary>Shorthands for the reports that several callers pass to <see cref="CircuitGate.Record"/>.</summary>
