@@ -9,6 +9,9 @@ internal sealed class CallingClients(Group group)
     private readonly PeerCircuits _permits = Start(group, "permits");
     private readonly PeerCircuits _loop = Start(group, "loop");
 
+    /// <summary>When the last of the hung requests times out.</summary>
+    public TimeSpan LastDeadline { get; private set; }
+
     /// <summary>Lets each client make its requests, and returns those that did not work.</summary>
     public List<string> Request()
     {
@@ -30,19 +33,26 @@ internal sealed class CallingClients(Group group)
         return circuits;
     }
 
-    private Task<int> AnswerOf(string member) => group.Network.Nodes[member] switch
+    private Task<int> AnswerOf(PeerCircuits client, string member) => group.Network.Nodes[member] switch
     {
         { IsDead: true } => Task.FromException<int>(new IOException()),
-        { IsPaused: true } => new TaskCompletionSource<int>().Task,
+        { IsPaused: true } => Hang(client.FindPeer(member)!.NextCallTimeout),
         _ => Task.FromResult(1),
     };
 
+    private Task<int> Hang(TimeSpan timeout)
+    {
+        if (group.Network.Now + timeout > LastDeadline)
+            LastDeadline = group.Network.Now + timeout;
+        return new TaskCompletionSource<int>().Task;
+    }
+
     private bool Call(PeerCircuits client, string member) =>
-        client.TryExecuteAsync(member, _ => AnswerOf(member)).AsTask() is { IsCompleted: true, Result.Succeeded: true };
+        client.TryExecuteAsync(member, _ => AnswerOf(client, member)).AsTask() is { IsCompleted: true, Result.Succeeded: true };
 
     private bool UsePermit(string member)
     {
-        if (!_permits.TryAcquire(member, out var permit) || AnswerOf(member) is not { IsCompleted: true } answer)
+        if (!_permits.TryAcquire(member, out var permit) || AnswerOf(_permits, member) is not { IsCompleted: true } answer)
             return false;
         _permits.Complete(permit, answer.Exception is null ? Outcome.Success : Outcome.Failure);
         return answer.IsCompletedSuccessfully;

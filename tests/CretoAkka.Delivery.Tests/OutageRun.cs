@@ -14,8 +14,8 @@ internal sealed class OutageRun(Group group, Random random)
     // A suspected member needs eight good outcomes, and an idle link gives one a second.
     private static readonly TimeSpan TimeToHeal = TimeSpan.FromSeconds(20);
 
-    // A probe that hung at the end of the fault fails after base-timeout, and the circuit then opens for its timeout.
-    private static readonly TimeSpan TimeToHealCalls = TimeSpan.FromSeconds(10 + 30 + 1);
+    // A probe that hung at the end of the fault fails at its deadline, and the circuit then opens for its timeout.
+    private static readonly TimeSpan OpenPeriod = TimeSpan.FromSeconds(30 + 1);
 
     private readonly CallingClients _clients = new(group);
     private readonly bool _hasTraffic = random.Next(2) == 0;
@@ -54,10 +54,11 @@ internal sealed class OutageRun(Group group, Random random)
         while (!group.IsQuiet)
             Step();
         var lastFault = Now;
+        var callsHealAt = (_clients.LastDeadline > Now ? _clients.LastDeadline : Now) + OpenPeriod;
         while (Now < lastFault + TimeToHeal)
             Step();
         _problems.AddRange(Nodes.SelectMany(WhatIsUnhealed));
-        while (Now < lastFault + TimeToHealCalls && _clients.Request().Count > 0)
+        while (Now < callsHealAt && _clients.Request().Count > 0)
             Step();
         return _problems.Concat(_clients.Request().Select(request => $"calls: {request} still fails"));
     }

@@ -10,6 +10,10 @@ public sealed class RecoveryProperties
 
     [Fact]
     [Trait("Category", "Long")]
+    public void Calls_recover_after_repeated_hangs_have_lengthened_the_timeout_of_a_probe() => Check(firstSeed: 1029, runs: 1);
+
+    [Fact]
+    [Trait("Category", "Long")]
     public void A_group_recovers_for_fifty_other_seeds() => Check(LongSeeds.First, runs: 50);
 
     private static void Check(long firstSeed, int runs)
