@@ -101,6 +101,7 @@ public sealed class HintTests : VirtualNetworkTest
     {
         var a = Opened();
         a.Circuits.UpdatePeer(B, "akka.tcp://b@b:2/user/replica");
+        Network.Pass(Ms(10)); // The move itself causes a ping.
         var moved = Network.Now;
         Network.Pass(Ms(100), () => Publish(a, "error", There));
         Assert.Empty(PingsAfter(moved));
