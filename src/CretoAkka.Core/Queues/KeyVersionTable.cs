@@ -7,8 +7,6 @@ internal sealed class KeyVersionTable<TItem>(StepCount steps)
 {
     private readonly Dictionary<string, KeyVersions<TItem>> _keys = new(StringComparer.Ordinal);
 
-    public int Count => _keys.Count;
-
     public bool IsSuperseded(in MessageLabel label)
     {
         steps.Value++;
