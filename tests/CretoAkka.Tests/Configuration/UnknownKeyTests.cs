@@ -31,6 +31,27 @@ public sealed class UnknownKeyTests
         Assert.EndsWith($"(did you mean creto.{meant}?).", sentence, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("max-failures", "failure-threshold")]
+    [InlineData("reset-timeout", "timeout")]
+    [InlineData("call-timeout", "adaptive-timeout.base-timeout")]
+    [InlineData("max-reset-timeout", "backoff.max")]
+    [InlineData("exponentialBackoffFactor", "backoff.factor")]
+    [InlineData("random-factor", "backoff.jitter")]
+    [InlineData("BreakDuration", "timeout")]
+    [InlineData("failure-ratio", "failure-rate.rate")]
+    [InlineData("minimum-throughput", "failure-rate.min-outcomes")]
+    [InlineData("sampling-duration", "failure-rate.window")]
+    [InlineData("peers.node-2.max-failures", "peers.node-2.failure-threshold")]
+    public void A_setting_of_another_breaker_is_answered_with_ours(string theirs, string ours) => Assert.EndsWith(
+        $"(did you mean creto.circuit-breaker.{ours}?).", Texts.Sentence($"creto.circuit-breaker.{theirs} = 5"), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("max-errors")]
+    [InlineData("retry-timeout")]
+    public void A_key_that_is_no_near_misspelling_gets_no_suggestion(string key) =>
+        Assert.EndsWith("expected a known key.", Texts.Sentence($"creto.circuit-breaker.{key} = 5"), StringComparison.Ordinal);
+
     [Fact]
     public void An_unknown_section_is_one_problem_whatever_it_holds() => Assert.Equal(
         "node.conf:1:24: creto.circuit-braker is a section; "

@@ -130,6 +130,8 @@ internal sealed class SettingKeyTable<TDraft>
 
     public string Nearest(string path) => NearestKey.Of(path, _keys.Keys.Concat(_sections));
 
+    public string? Suggest(string path) => KeySuggestion.For(path, _keys.Keys.Concat(_sections));
+
     private static IEnumerable<string> Above(string path)
     {
         for (var dot = path.LastIndexOf('.'); dot > 0; dot = path.LastIndexOf('.', dot - 1))

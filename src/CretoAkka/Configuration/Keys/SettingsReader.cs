@@ -185,7 +185,7 @@ internal sealed class SectionReader<TDraft>(SettingKeyTable<TDraft> table, strin
             prefix + path,
             Shown(table.Find(nearest), node),
             isName ? "a known key; write a peer's name that has dots in double quotes" : "a known key",
-            isName ? Quoted(path, node) : prefix + nearest));
+            isName ? Quoted(path, node) : table.Suggest(path) is { } meant ? prefix + meant : null));
     }
 
     // HOCON reads a peer name with unquoted dots as nested sections. Returns the key with the whole name in quotes, as

@@ -45,9 +45,11 @@ internal static class StraySections
 
     private static ConfigurationProblem Problem(string section, string within, string path, ConfigurationNode value)
     {
-        var meant = IsKnown(within + path) ? within + path : SettingsReader.AllKeys.Nearest(within + path);
+        var (key, all) = (within + path, SettingsReader.AllKeys);
+        var (nearest, meant) = IsKnown(key) ? (key, key) : (all.Nearest(key), all.Suggest(key));
         return ConfigurationProblem.OfNode(
-            value.Origin, $"{section}.{path}", Shown(meant, value), Expected, $"{CretoKeys.Root}.{meant}");
+            value.Origin, $"{section}.{path}", Shown(nearest, value), Expected,
+            meant is null ? null : $"{CretoKeys.Root}.{meant}");
     }
 
     private static ConfigurationNode Shown(string meant, ConfigurationNode value) =>
