@@ -62,9 +62,9 @@ internal sealed class ConfigCommands : IConfigCommands
             return;
         }
         var settings = configuration.ToSettings();
-        if (settings.Node.Length == 0 && DemoConfiguration.ProblemInDemo(file) is { } refusal)
-            error.WriteLine($"warning: the demo cannot use this file: {refusal}");
         var config = configuration.ToConfig();
+        if (settings.Node.Length == 0 && WarningWithoutNodeName(file, settings, config.HasPath("demo")) is { } warning)
+            error.WriteLine($"warning: {warning}");
         if (configuration.Effective().SequenceEqual(CretoConfiguration.Reference.Effective())
             && !DemoSections.Any(config.HasPath))
             error.WriteLine($"warning: {file} has no section creto with a setting, so the circuits use defaults.");
@@ -74,6 +74,16 @@ internal sealed class ConfigCommands : IConfigCommands
             error.WriteLine(
                 $"warning: {file} has peers with remote addresses, but no remote provider. Set akka.actor.provider = "
                 + "remote, unless your host calls WithRemoting.");
+    }
+
+    private static string? WarningWithoutNodeName(FileInfo file, CretoSettings settings, bool isForDemo)
+    {
+        if (isForDemo)
+            return DemoConfiguration.ProblemInDemo(file) is { } why ? $"the demo cannot use this file: {why}" : null;
+        var members = string.Join(", ", settings.Quorum.Members.Keys.OrderBy(m => m.Value, StringComparer.Ordinal));
+        return members.Length == 0
+            ? null
+            : $"{file} has members but no creto.node, so the actor system must be named after one of them: {members}.";
     }
 
     private static bool IsRemote(PeerSettings peer) =>

@@ -36,9 +36,10 @@ public sealed class ConfigCommandsTests : IDisposable
     [InlineData("creto { node = a, circuit-breaker.peers.b.address = \"akka.tcp://b@127.0.0.1:1/user/b\" }", "no remote provider")]
     [InlineData("creto { node = a, instances.bulk.circuit-breaker.peers.b.address = \"akka.tcp://b@127.0.0.1:1/user/b\" }", "no remote provider")]
     [InlineData("creto.circuit-breaker.timeout = 7s, akka.cluster.seed-node = []", "did you mean akka.cluster.seed-nodes?")]
-    [InlineData("creto.quorum.members { a = 1 }", "the demo cannot use this file: ")]
-    [InlineData("creto.quorum.members { node-1 = 2, node-2 = 2 }", "expected node-3 too")]
-    [InlineData("creto.circuit-breaker.adaptive-timeout.base-timeout = 6s", "the demo cannot use this file: ")]
+    [InlineData("demo.tour.before = 1s, creto.quorum.members { a = 1 }", "the demo cannot use this file: ")]
+    [InlineData("demo.tour.before = 1s, creto.quorum.members { node-1 = 2, node-2 = 2 }", "expected node-3 too")]
+    [InlineData("demo.tour.before = 1s, creto.circuit-breaker.adaptive-timeout.base-timeout = 6s", "the demo cannot use this file: ")]
+    [InlineData("creto.quorum.members { b = 1, a = 1, c = 1, d = 1 }", "the actor system must be named after one of them: a, b, c, d.")]
     public void A_valid_but_suspicious_configuration_causes_one_warning(string text, string sentence)
     {
         Assert.Equal(0, Check(text));
@@ -55,7 +56,8 @@ public sealed class ConfigCommandsTests : IDisposable
     [InlineData("akka.actor.provider = remote, creto { node = a, circuit-breaker.peers.b.address = \"akka.tcp://b@127.0.0.1:1/user/b\" }")]
     [InlineData("creto { node = a, quorum.members { a = 1, b = 1, c = 1, d = 1 } }")]
     [InlineData("demo.tour.before = 1s\nakka.loglevel = debug")]
-    [InlineData("creto.quorum.members { node-1 = 1, node-2 = 1, node-3 = 1, node-4 = 1 }")]
+    [InlineData("demo.tour.before = 1s, creto.quorum.members { node-1 = 1, node-2 = 1, node-3 = 1, node-4 = 1 }")]
+    [InlineData("creto.circuit-breaker.adaptive-timeout.base-timeout = 6s")]
     public void A_correct_configuration_has_no_problems_and_no_warnings(string text)
     {
         Assert.Equal(0, Check(text));
