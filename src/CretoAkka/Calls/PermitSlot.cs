@@ -221,7 +221,7 @@ internal abstract class PermitSlot(SlotTable table)
         var isSlow = outcome == Outcome.Success && _timing != CallTiming.Untimed && Gate.IsSlow(now - _startedAt);
         return outcome == Outcome.Success && !isSlow && _admission.Counter is { } counter
             ? Gate.CountSuccess(counter, _stripe)
-            : Record(outcome, cause, isSlow);
+            : Record(outcome, cause, isSlow && _admission.HasPermit); // A call without a permit may be a long poll.
     }
 
     /// <summary>Ends the permit if its deadline has passed.</summary>

@@ -52,6 +52,23 @@ public sealed class SlowCallTests() : CircuitTestKit(TestSettings.Peer with
     }
 
     [Fact]
+    public async Task Long_polls_close_a_half_open_circuit_although_they_are_slow()
+    {
+        Virtual.Bring(Peer, CircuitState.HalfOpen);
+
+        for (var i = 0; i < 2; i++)
+        {
+            var answer = new TaskCompletionSource<int>();
+            var poll = Circuits.ExecuteAsync(Peer, _ => answer.Task, options: new CallOptions { MaxWait = TimeSpan.MaxValue });
+            Virtual.Pass(Limit);
+            answer.SetResult(1);
+            await poll;
+        }
+
+        Assert.Equal(CircuitState.Closed, Circuits.GetState(Peer));
+    }
+
+    [Fact]
     public async Task While_an_operator_holds_the_circuit_closed_slow_calls_are_successes()
     {
         Circuits.ForceClose(Peer);
