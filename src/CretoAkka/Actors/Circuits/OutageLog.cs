@@ -42,7 +42,7 @@ internal sealed class OutageLog(CircuitGate gate, ILoggingAdapter log)
         else if (t is { From: CircuitState.Closed, Error: { } error })
             log.Warning(
                 "Circuit {Peer} {From} -> {To} because of {Cause}. The last call failed with {ErrorType}: {Why}",
-                t.Peer, t.From, t.To, t.Cause, error.GetType().Name, Printable.Shorten(error.Message));
+                t.Peer, t.From, t.To, t.Cause, error.GetType().Name, Printable.Shorten(error.Message ?? ""));
         else if (t is { From: not CircuitState.Closed, To: not CircuitState.Closed, Stats.Mode: CircuitMode.Automatic })
             log.Debug("Circuit {Peer} {From} -> {To} because of {Cause}", t.Peer, t.From, t.To, t.Cause);
         else
