@@ -206,7 +206,7 @@ public static class CircuitProtocol
 
     /// <summary>
     /// The circuit closed. Or the circuit had to stay closed, and its peer is no longer suspected because it answers
-    /// again or an operator has reset it. Not published if the circuit closed only because a less healthy peer took its
+    /// again or an operator let it in. Not published if the circuit closed only because a less healthy peer took its
     /// slot in the isolation budget, nor after a restart of the peer that opened no circuit.
     /// </summary>
     /// <remarks>
@@ -447,8 +447,8 @@ public static class CircuitProtocol
     }
 
     /// <summary>
-    /// A message cannot reach its peer, and waiting will not help. Published for the first message of each type and
-    /// reason, then at most once a minute.
+    /// A message cannot reach its peer, and waiting will not help. Published for the first message of each peer, type
+    /// and reason, then at most once a minute.
     /// </summary>
     /// <remarks>Each such message is also published as an Akka <c>Dropped</c>, up to a limit per second.</remarks>
     /// <param name="Peer">The peer that the message was for.</param>
