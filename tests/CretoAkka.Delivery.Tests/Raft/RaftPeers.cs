@@ -1,0 +1,50 @@
+namespace CretoAkka.Delivery.Tests.Raft;
+
+/// <summary>Keeps the circuits in step with the configuration in the log. docs/raft.md shows this class.</summary>
+internal sealed class RaftPeers(PeerCircuits circuits)
+{
+    private readonly Dictionary<PeerId, string> _added = [];
+    private PeerId[] _configured = [];
+    private PeerId? _leader;
+    private long _epoch;
+
+    // The addresses are those of voters and learners. This node need not be among them.
+    public void OnConfiguration(IReadOnlyDictionary<PeerId, string> addresses, IEnumerable<PeerId> voters)
+    {
+        foreach (var (name, address) in addresses.Where(member => member.Key != circuits.Self))
+        {
+            if (_added.TryAdd(name, address))
+                circuits.AddPeer(name, address);
+            else
+                OnAddress(name, address);
+        }
+        circuits.SetMembership(++_epoch, voters);
+        _configured = [.. addresses.Keys];
+        RemoveFormerMembers();
+    }
+
+    public void OnLeader(PeerId leader, long term)
+    {
+        circuits.SetPrimary(leader, term);
+        _leader = leader;
+        RemoveFormerMembers();
+    }
+
+    public void OnAddress(PeerId member, string address)
+    {
+        if (!_added.TryGetValue(member, out var before) || address == before)
+            return;
+        circuits.UpdatePeer(member, address);
+        _added[member] = address;
+    }
+
+    // A leader that removes itself still needs replies to commit that change.
+    private void RemoveFormerMembers()
+    {
+        foreach (var name in _added.Keys.Except(_configured).Where(name => name != _leader).ToList())
+        {
+            circuits.RemovePeer(name);
+            _added.Remove(name);
+        }
+    }
+}
