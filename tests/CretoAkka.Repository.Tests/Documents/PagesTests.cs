@@ -27,6 +27,18 @@ public sealed class PagesTests
     }
 
     [Fact]
+    public void The_code_for_changing_members_is_the_code_that_is_tested()
+    {
+        var shown = Pages.Fences("docs/raft.md", WorkingCopy.Read("docs/raft.md"))
+            .Single(fence => fence.Text.Contains("class RaftPeers", StringComparison.Ordinal));
+
+        Assert.Contains(
+            shown.Text.Replace("using CretoAkka;", "", StringComparison.Ordinal).Trim(),
+            WorkingCopy.Read("tests/CretoAkka.Delivery.Tests/Raft/RaftPeers.cs"),
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Every_fence_is_of_a_language_that_is_checked_or_shown_only() => Assert.All(
         Pages.All.SelectMany(page => Pages.Fences(page, WorkingCopy.Read(page))),
         fence => Assert.Contains(fence.Language, Languages));
