@@ -150,7 +150,7 @@ public sealed class ChangingMembersTests : IDisposable
     {
         var node = _network.Start(host ?? name, hocon: $"creto.node = {name}", replica: replica);
         var addresses = Voters.Union([name]).ToDictionary(voter => (PeerId)voter, VirtualNode.AddressOf);
-        new RaftPeers(node.Circuits).OnConfiguration(addresses, addresses.Keys);
+        new RaftPeers(node.Circuits).OnConfiguration(addresses, [.. addresses.Keys]);
         return node;
     }
 

@@ -32,7 +32,7 @@ internal sealed class CircuitTransport : IRaftTransport
 
     public void OnMembersChanged(Member[] members) => _peers.OnConfiguration(
         members.ToDictionary(member => (PeerId)member.Name, member => member.Address),
-        members.Where(member => member.IsVoter).Select(member => (PeerId)member.Name));
+        [.. members.Where(member => member.IsVoter).Select(member => (PeerId)member.Name)]);
 
     public void OnLeaderChanged(string leader, long term) => _peers.OnLeader(leader, term);
 

@@ -14,7 +14,7 @@ internal sealed class RaftNode(string self, string address, RaftDisk disk, IRaft
 
     private const int MinElectionTicks = 20, TurnTicks = 3;
 
-    private Member[] _declared = [];
+    private Member[]? _declared;
     private Leadership? _leadership;
     private Campaign? _campaign;
     private string? _leader;

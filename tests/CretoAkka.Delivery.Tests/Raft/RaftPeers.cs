@@ -9,7 +9,7 @@ internal sealed class RaftPeers(PeerCircuits circuits)
     private long _epoch;
 
     // The addresses are those of voters and learners. This node need not be among them.
-    public void OnConfiguration(IReadOnlyDictionary<PeerId, string> addresses, IEnumerable<PeerId> voters)
+    public void OnConfiguration(IReadOnlyDictionary<PeerId, string> addresses, IReadOnlyList<PeerId> voters)
     {
         foreach (var (name, address) in addresses.Where(member => member.Key != circuits.Self))
         {
@@ -18,7 +18,8 @@ internal sealed class RaftPeers(PeerCircuits circuits)
             else
                 OnAddress(name, address);
         }
-        circuits.SetMembership(++_epoch, voters);
+        if (voters.Count > 0) // The log of a new learner is empty.
+            circuits.SetMembership(++_epoch, voters);
         _configured = [.. addresses.Keys];
         RemoveFormerMembers();
     }
