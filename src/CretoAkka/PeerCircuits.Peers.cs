@@ -115,8 +115,8 @@ public sealed partial class PeerCircuits
     public bool RemovePeer(PeerId peer) => _peers.Remove(peer);
 
     /// <summary>
-    /// Reports a hint from outside the library that a peer may be back, or gone. If its circuit is open, the next ping
-    /// may be sent earlier. If the peer has no session, <see cref="PeerHint.MayBeBack"/> ends the open period instead.
+    /// Reports a hint from outside the library that a peer may be back, or gone. If it is cut off, the next ping may
+    /// be sent earlier. If the peer has no session, <see cref="PeerHint.MayBeBack"/> ends the open period instead.
     /// Changes nothing if the peer is unknown.
     /// </summary>
     /// <remarks>

@@ -35,4 +35,21 @@ public sealed class RemovedMemberTests : ThreeMembers
         A.Circuits.RecordSuccess("b");
         Assert.Empty(A.Circuits.GetQuorum().Missing);
     }
+
+    [Fact]
+    public void A_removed_member_that_went_on_talking_is_forgotten_before_its_end_raises_an_alert()
+    {
+        Network.Start("a", replica: _ => Act.Echo);
+        Start(nodes: "b");
+        A.Circuits.RemovePeer("b");
+        Pass(70);
+        B.Circuits.GetActor("a").Tell(7, B.Replica);
+        Pass(1);
+        Assert.Equal([7], Numbers);
+
+        B.Kill();
+        Pass(70);
+
+        Assert.Empty(A.Circuits.GetPeers());
+    }
 }

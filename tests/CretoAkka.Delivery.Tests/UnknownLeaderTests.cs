@@ -1,4 +1,3 @@
-using Akka.Actor;
 using CretoAkka.Configuration;
 
 namespace CretoAkka.Delivery.Tests;

@@ -17,6 +17,9 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
     // The maximum number of peers that one call of FindReplaceable examines. Scanning all peers could take too long.
     private const int MaxScanned = 100;
 
+    // Shorter than the two minutes after which an open circuit raises an alert.
+    private static readonly TimeSpan RetentionAfterRemoval = TimeSpan.FromMinutes(1);
+
     private readonly LinkedList<Entry> _entries = [];
     private readonly Dictionary<PeerId, LinkedListNode<Entry>> _nodes = [];
 
@@ -78,12 +81,17 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
                 continue;
             _entries.Remove(node);
             _entries.AddFirst(node);
-            if (gate.Peer.Successor is null && now - entry.UnusedSince(now) >= settings.Quorum.RetainRecord
+            if (gate.Peer.Successor is null && now - entry.UnusedSince(now) >= RetentionOf(gate.Peer)
                 && !calls.Called().Contains(gate))
                 (unused ??= []).Add(gate.Peer.Id);
         }
         return unused ?? (IReadOnlyList<PeerId>)[];
     }
+
+    // A removed member usually goes on talking until it is stopped, which adds it again. Its end is no fault.
+    private TimeSpan RetentionOf(Peer peer) => peer is { HadAddress: true, Liveness.HeardAt: not null }
+        ? Times.Min(RetentionAfterRemoval, settings.Quorum.RetainRecord)
+        : settings.Quorum.RetainRecord;
 
     private bool MayLeave(CircuitGate gate) => gate.Peer is { TakesMessages: false, Subscribers.IsEmpty: true }
         && gate.Circuit.Mode is CircuitMode.Automatic or CircuitMode.ObserveOnly or CircuitMode.Off
