@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
-using CretoAkka.Gates;
 using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Gates;
