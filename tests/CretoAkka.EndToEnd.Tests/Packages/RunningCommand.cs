@@ -26,14 +26,20 @@ internal sealed class RunningCommand : IAsyncDisposable
         new(Command.Begin(Command.DotNet, folder, arguments));
 
     /// <summary>Waits for a line with this text, after skipping some lines.</summary>
-    public async Task SaysAsync(string what, int skip = 0)
+    public Task SaysAsync(string what, int skip = 0) =>
+        SaysAsync(what, line => line.Contains(what, StringComparison.Ordinal), skip);
+
+    /// <summary>Waits for a line that matches, after skipping some lines.</summary>
+    public async Task SaysAsync(string what, Func<string, bool> matches, int skip = 0)
     {
-        bool HasSaid() => _said.Skip(skip).Any(line => line.Contains(what, StringComparison.Ordinal));
+        bool HasSaid() => _said.Skip(skip).Any(matches);
         await Await.ThatAsync(() => HasSaid() || _process.HasExited, $"it said '{what}'", Command.Limit);
         if (!HasSaid())
             await _process.WaitForExitAsync().WaitAsync(Command.Limit); // This also waits for its last lines.
         Assert.True(HasSaid(), $"It ended without '{what}':\n{string.Join('\n', _said)}");
     }
+
+    public Task TypeAsync(string line) => _process.StandardInput.WriteLineAsync(line);
 
     // The command line starts the program as a process of its own.
     public async Task<int> ExitAsync()

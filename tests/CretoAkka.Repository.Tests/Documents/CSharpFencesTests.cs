@@ -9,7 +9,7 @@ public sealed class CSharpFencesTests
     public void An_example_compiles(Fence fence)
     {
         ArgumentNullException.ThrowIfNull(fence);
-        var faults = string.Join('\n', new Snippet(fence.Text, fence.ToString()).Faults());
+        var faults = string.Join('\n', Snippet.Of(fence).Faults());
         Assert.True(faults.Length == 0, faults);
     }
 
@@ -18,7 +18,7 @@ public sealed class CSharpFencesTests
     {
         var shown = Pages.FencesIn("csharp")
             .Where(fence => fence.Text.Contains("[Fact]", StringComparison.Ordinal))
-            .SelectMany(fence => new Snippet(fence.Text, fence.ToString()).Tests())
+            .SelectMany(fence => Snippet.Of(fence).Tests())
             .ToList();
 
         Assert.NotEmpty(shown);

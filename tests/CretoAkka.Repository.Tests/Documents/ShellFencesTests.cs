@@ -19,8 +19,13 @@ public sealed class ShellFencesTests
 
     [Theory]
     [MemberData(nameof(Lines))]
-    public void A_documented_shell_command_is_valid(string place, string line) =>
-        Assert.Empty(new ShellLine(line).Faults().Select(fault => $"{place}: {fault}"));
+    public void A_documented_shell_command_is_valid(string place, string line)
+    {
+        ArgumentNullException.ThrowIfNull(place);
+        var command = new ShellLine(line, place.StartsWith("docs/tutorial.md:", StringComparison.Ordinal));
+
+        Assert.Empty(command.Faults().Select(fault => $"{place}: {fault}"));
+    }
 
     [Fact]
     public void The_ports_that_are_shown_are_the_demos() => Assert.All(

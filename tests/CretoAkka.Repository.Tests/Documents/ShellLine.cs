@@ -6,7 +6,7 @@ using CretoAkka.Replicas.Processes;
 namespace CretoAkka.Repository.Tests.Documents;
 
 /// <summary>A line that a reader is to paste into a shell in the root of the repository.</summary>
-internal sealed class ShellLine(string line)
+internal sealed class ShellLine(string line, bool isOfTutorial = false)
 {
     private static readonly string[] RunOptions = ["-c", "Release", "--project"];
     private static readonly string[] TestOptions = ["-c", "Release", "-m:1", "--filter", "--logger", "\"console;verbosity=detailed\""];
@@ -19,7 +19,10 @@ internal sealed class ShellLine(string line)
         {
             // A test of the packages runs these beside a clone; the last two in a project that the template made.
             ["dotnet", "pack" or "new" or "add", ..] or ["dotnet", "tool", "install", ..] => [],
+            ["dotnet", "nuget", "add", "source", .., "--configfile", "nuget.config"] => [],
             ["dotnet", "run"] or ["dotnet", "run", "node-2.conf"] => [],
+            // TutorialTests runs these in the projects that the tutorial creates.
+            ["dotnet", "build"] or ["dotnet", "run", "--no-build", ..] or ["rm", _] when isOfTutorial => [],
             ["dotnet", "run", .. var rest] => Run(rest),
             ["dotnet", "test", .. var rest] => Test(rest),
             ["dotnet", "build", ..] when WorkingCopy.Read(".ci/run").Contains(command, StringComparison.Ordinal) => [],

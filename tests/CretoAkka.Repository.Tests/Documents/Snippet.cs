@@ -52,18 +52,30 @@ internal sealed class Snippet
 
     private readonly CSharpCompilation _compilation;
 
-    public Snippet(string code, string path = "")
+    public Snippet(string code, string path = "", string earlierFile = "")
     {
         var options = new CSharpParseOptions(LanguageVersion.CSharp14);
         var tree = CSharpSyntaxTree.ParseText(code, options, path);
         var isProgram = tree.GetCompilationUnitRoot().Members.Any(member => member is GlobalStatementSyntax);
         _compilation = CSharpCompilation.Create(
             "Snippet" + Guid.NewGuid().ToString("N"),
-            [tree, CSharpSyntaxTree.ParseText(ReadersOwn, options, "readers-own.cs")],
+            [
+                tree,
+                CSharpSyntaxTree.ParseText(ReadersOwn, options, "readers-own.cs"),
+                CSharpSyntaxTree.ParseText(earlierFile, options, "earlier-file.cs"),
+            ],
             References,
             new CSharpCompilationOptions(
                 isProgram ? OutputKind.ConsoleApplication : OutputKind.DynamicallyLinkedLibrary,
                 nullableContextOptions: NullableContextOptions.Enable));
+    }
+
+    /// <summary>Compiles a code block. The later files of the tutorial also get its replica.</summary>
+    public static Snippet Of(Fence fence)
+    {
+        var replica = Pages.Fences(fence.Page, WorkingCopy.Read(fence.Page)).LastOrDefault(other =>
+            other.Line < fence.Line && other.Text.StartsWith("// Voting/Replica.cs\n", StringComparison.Ordinal));
+        return new(fence.Text, fence.ToString(), replica?.Text ?? "");
     }
 
     /// <summary>What the compiler says against it.</summary>

@@ -1,0 +1,62 @@
+namespace CretoAkka.EndToEnd.Tests.Packages;
+
+/// <summary>The page supplies the commands, the files and the output. This test adds what its prose asks for.</summary>
+[Collection("packages")]
+[Trait("Category", "Long")]
+public sealed class TutorialTests(PackageFeed feed)
+{
+    [Fact]
+    public async Task A_reader_who_follows_the_tutorial_sees_what_it_shows()
+    {
+        await using var reader = new TutorialReader(feed);
+
+        await DecideThroughAnOutageAsync(reader);
+        await LogWithSerilogAsync(reader);
+        await ServeMetricsAsync(reader);
+
+        await reader.FollowAsync();
+        Assert.Matches(@"Failed: +0, Passed: +2, Skipped: +0", reader.LastOutput);
+        Assert.True(reader.IsAtEnd);
+    }
+
+    private static async Task DecideThroughAnOutageAsync(TutorialReader reader)
+    {
+        await reader.FollowAsync();
+        await reader.TypeAsync("color blue");
+        await reader.SeesAsync("node-1", "node-2", "node-3");
+
+        await reader.StopAsync("node-3");
+        await reader.SeesAsync("node-1", "node-2"); // The circuit opens.
+        await reader.TypeAsync("shape round");
+        await reader.SeesAsync("node-1", "node-2"); // The majority decides.
+
+        await reader.FollowAsync();
+        await reader.SeesAsync("node-1", "node-2"); // The circuit closes.
+        await reader.SeesAsync("node-3"); // The waiting messages arrive.
+        await reader.StopAllAsync();
+    }
+
+    private static async Task LogWithSerilogAsync(TutorialReader reader)
+    {
+        await reader.FollowAsync();
+        await VoteAndStopNode3Async(reader, "size large");
+        await reader.SeesAsync("node-1");
+        await reader.StopAllAsync();
+    }
+
+    private static async Task ServeMetricsAsync(TutorialReader reader)
+    {
+        await reader.FollowAsync();
+        await VoteAndStopNode3Async(reader, "speed fast");
+        await reader.SeesInBrowserAsync("http://127.0.0.1:5101/metrics");
+        await reader.StopAllAsync();
+    }
+
+    private static async Task VoteAndStopNode3Async(TutorialReader reader, string request)
+    {
+        await reader.TypeAsync(request);
+        await reader.Nodes["node-1"].SaysAsync("node-2 votes for");
+        await reader.Nodes["node-1"].SaysAsync("node-3 votes for");
+        await reader.StopAsync("node-3");
+    }
+}
