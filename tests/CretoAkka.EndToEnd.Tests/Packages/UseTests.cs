@@ -51,7 +51,7 @@ public sealed class UseTests(PackageFeed feed)
         var folder = await NewProgramAsync("with-package");
         await AddAllPackagesAsync(Path.Combine(folder, "with-package.csproj"));
 
-        await ReadmeAsync(folder, "dotnet add package");
+        await AddPackageAsync(folder);
 
         await using var program = RunningCommand.DotNet(folder, "run");
         await program.SaysAsync(Arrived);
@@ -61,7 +61,7 @@ public sealed class UseTests(PackageFeed feed)
     public async Task The_global_usings_are_off_until_a_property_turns_them_on()
     {
         var folder = await NewProgramAsync("with-usings");
-        await ReadmeAsync(folder, "dotnet add package");
+        await AddPackageAsync(folder);
         await File.WriteAllTextAsync(Path.Combine(folder, "Program.cs"), """
             Console.WriteLine((typeof(PeerCircuits), typeof(CretoConfiguration), typeof(CallOptions), CircuitState.Open,
                 MessageClass.Bulk, typeof(CircuitOpened), typeof(CircuitProtocol.IEvent), typeof(QuorumProtocol.IEvent)));
@@ -100,12 +100,29 @@ public sealed class UseTests(PackageFeed feed)
             PackageFeed.Version, await Command.RunAsync(creto, folder, "--version"), StringComparison.Ordinal);
     }
 
-    // Runs the one command with this beginning, as the README or the page of the packages has it.
+    // A reader with an empty cache needs nuget.org beside the folder, and the option --source would hide it.
+    private static async Task AddPackageAsync(string folder)
+    {
+        await ReadmeAsync(folder, "dotnet new nugetconfig");
+        await ReadmeAsync(folder, "dotnet nuget add source");
+        Assert.Contains(
+            "api.nuget.org", await Command.DotNetAsync(folder, "nuget", "list", "source"), StringComparison.Ordinal);
+        Assert.DoesNotContain("--source", ShownCommand("dotnet add package"), StringComparison.Ordinal);
+
+        if (!OperatingSystem.IsWindows()) // The feed has filled the cache, so that tests ask no server.
+            await Command.DotNetAsync(folder, "nuget", "remove", "source", "nuget", "--configfile", "nuget.config");
+        await ReadmeAsync(folder, "dotnet add package");
+    }
+
+    // The one command with this beginning, as the README or the page of the packages has it.
+    private static string ShownCommand(string beginning) => Pages.FencesIn("sh")
+        .Where(fence => fence.Page is "README.md" or "docs/package.md")
+        .SelectMany(fence => fence.Text.Split('\n'))
+        .Single(line => line.StartsWith(beginning, StringComparison.Ordinal));
+
     private static Task<string> ReadmeAsync(string folder, string beginning)
     {
-        var line = Pages.FencesIn("sh").Where(fence => fence.Page is "README.md" or "docs/package.md")
-            .SelectMany(fence => fence.Text.Split('\n'))
-            .Single(line => line.StartsWith(beginning, StringComparison.Ordinal));
+        var line = ShownCommand(beginning);
         var words = line.Split(' ').Select(word => word.Trim('"').Replace("$PWD", folder, StringComparison.Ordinal));
         return Command.DotNetAsync(folder, [.. words.Skip(1)]);
     }
