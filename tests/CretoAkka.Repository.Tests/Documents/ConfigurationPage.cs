@@ -11,7 +11,7 @@ internal static class ConfigurationPage
         # Configuration
 
         Every setting with its default, meaning, unit and bounds. A test generates this page from
-        [reference.conf](../hocon/reference.conf). [Hosting](hosting.md#without-a-host) shows how to load your own file.
+        [reference.conf](../hocon/reference.conf). [This guide](node.md#load-the-settings) shows how to load your file.
 
         ## The usual settings
 
