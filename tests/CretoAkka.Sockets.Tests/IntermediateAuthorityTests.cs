@@ -5,6 +5,9 @@ namespace CretoAkka.Sockets.Tests;
 
 public sealed class IntermediateAuthorityTests(Certificates certificates) : ChainTest(certificates)
 {
+    // The object identifiers of all standard certificate extensions begin with this.
+    private const string ExtensionArc = "2.5.29";
+
     // Systems name these faults differently. For example, a wrong signature can also mean that no issuer is found.
     private const string Invalid = "the peer's certificate is";
 
@@ -147,7 +150,7 @@ public sealed class IntermediateAuthorityTests(Certificates certificates) : Chai
     [Fact]
     public async Task The_name_constraints_of_the_intermediate_count()
     {
-        var permitted = new X509Extension("2.5.29.30", [0x30, 12, 0xA0, 10, 0x30, 8, 0x82, 6, .. "a.test"u8], true);
+        var permitted = new X509Extension($"{ExtensionArc}.30", [0x30, 12, 0xA0, 10, 0x30, 8, 0x82, 6, .. "a.test"u8], true);
         var limited = Issue("limited", Company, [IsAuthority, permitted]);
         X509Certificate2[] inside = [Issue("node", limited, [Host("node.a.test")])];
 
