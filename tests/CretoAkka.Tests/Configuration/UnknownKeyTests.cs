@@ -41,7 +41,7 @@ public sealed class UnknownKeyTests
     [InlineData("BreakDuration", "timeout")]
     [InlineData("failure-ratio", "failure-rate.rate")]
     [InlineData("minimum-throughput", "failure-rate.min-outcomes")]
-    [InlineData("sampling-duration", "failure-rate.window")]
+    [InlineData("sampling-duration", "failure-rate")]
     [InlineData("peers.node-2.max-failures", "peers.node-2.failure-threshold")]
     public void A_setting_of_another_breaker_is_answered_with_ours(string theirs, string ours) => Assert.EndsWith(
         $"(did you mean creto.circuit-breaker.{ours}?).", Texts.Sentence($"creto.circuit-breaker.{theirs} = 5"), StringComparison.Ordinal);

@@ -24,7 +24,7 @@ internal static class KeySuggestion
         ("handled-events-allowed-before-breaking", "failure-threshold"),
         ("failure-ratio", "failure-rate.rate"),
         ("minimum-throughput", "failure-rate.min-outcomes"),
-        ("sampling-duration", "failure-rate.window"),
+        ("sampling-duration", "failure-rate"), // Its window is a number of outcomes, not a duration.
     ];
 
     /// <summary>Returns the known key with the same meaning or nearly the same name, or null.</summary>
