@@ -37,7 +37,7 @@ public sealed class FollowedFileTests : IAsyncLifetime
             "node-1", BootstrapSetup.Create().WithConfig(Akka.Configuration.ConfigurationFactory
                 .ParseString("akka { loggers = [], loglevel = WARNING, stdout-loglevel = OFF }")
                 .WithFallback(configuration.ToConfig())));
-        Circuits.AddPeer("node-2", "akka.tcp://creto@127.0.0.1:1/user/replica");
+        Circuits.AddPeer("node-2", "akka://creto/user/replica");
         var listener = _system.ActorOf(Props.Create(() => new Listener(_log.Writer)));
         _system.EventStream.Subscribe(listener, typeof(Warning));
         _system.EventStream.Subscribe(listener, typeof(Error));
