@@ -27,6 +27,7 @@ public sealed class StreamTests : VirtualNetworkTest
 
         Assert.Equal(100_000, Assert.IsType<byte[]>(Assert.Single(b.Received.Messages)).Length);
         Assert.Contains("runs an older version", Assert.Single(a.Warnings), StringComparison.Ordinal);
+        Assert.Equal(1, Assert.Single(a.Circuits.GetPeers()).LostMessages);
         Assert.All(Network.LogOf<Frame>("a"), frame => Assert.Null(frame.What.Position));
     }
 
