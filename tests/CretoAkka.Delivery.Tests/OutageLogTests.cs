@@ -48,7 +48,7 @@ public sealed class OutageLogTests : TwoNodes
         Network.Introduce();
         Cut(false);
         Pass(40);
-        Assert.EndsWith("lost meanwhile: all that were sent while it was no peer", A.Warnings[^1], StringComparison.Ordinal);
+        Assert.EndsWith("lost meanwhile: all that were sent while the peer was removed", A.Warnings[^1], StringComparison.Ordinal);
 
         Cut();
         Pass(5);

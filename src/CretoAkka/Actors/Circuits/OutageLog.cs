@@ -22,7 +22,7 @@ internal sealed class OutageLog(CircuitGate gate, ILoggingAdapter log)
 
     // If the peer was removed during this outage, its counters have ended with it.
     private object Lost => gate.Peer.HadAddress && Began <= _createdAt
-        ? "all that were sent while it was no peer"
+        ? "all that were sent while the peer was removed"
         : gate.Peer.Counters.LostMessages - _lostBefore;
 
     public void OnTransition(CircuitTransition t)
