@@ -101,7 +101,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         _circuits.Cluster.IsWeaklyUp = false;
     }
 
-    // Any change of the cluster can leave a name to a node that is weakly up.
+    // After any change in the cluster, a node that is weakly up may be able to take over a name.
     private void ReceiveChange<TChange>(Action<TChange> handle)
         where TChange : notnull =>
         Receive<TChange>(change =>

@@ -12,10 +12,10 @@ internal readonly record struct OutcomeReport(Outcome Outcome, FailureCause Caus
     /// <summary>How the gate admitted the work. Null if nobody asked the gate.</summary>
     public Admission? Admission { get; init; }
 
-    /// <summary>Whose failures the report counts with. Health checks count with the session's.</summary>
+    /// <summary>Where the outcome comes from. A health check counts as part of the session.</summary>
     public OutcomeSource Source { get; init; } = OutcomeSource.Calls;
 
-    /// <summary>When the work began. It dates work that has no permit. Null means now.</summary>
+    /// <summary>When the work began, or null for now. Needed only for work without a permit.</summary>
     public TimeSpan? StartedAt { get; init; }
 
     /// <summary>The deadline of a call, by which the gate finds that call among its probes.</summary>
