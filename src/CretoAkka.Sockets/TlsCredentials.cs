@@ -30,12 +30,12 @@ internal sealed class TlsCredentials
             _authorities = Follow(
                 () => ReadAuthorities(path),
                 TransportSettings.Expected(TlsSettings.AuthorityKey, path, "a PEM file of authorities"));
-        else if (settings is { IsMutual: true, Validator: null })
-            log.AnyAuthorityIsTrusted();
         _certificate = settings.Setup is { } setup
             ? Follow(() => ReadCertificate(setup), "The DotNettySslSetup needs a certificate with its private key.")
             : Follow(new CertificateFile(settings.Section));
         _certificate.CheckRenewal = settings.ChecksChain ? CheckRenewal : null;
+        if (settings is { AuthorityFile: null, IsMutual: true, Validator: null })
+            log.AnyAuthorityIsTrusted();
         if (settings.Setup is not null && TransportSettings.Text(settings.Section, CertificateFile.PathKey) is not null)
             log.SettingIsIgnored($"ssl.{CertificateFile.PathKey}", "a DotNettySslSetup overrides it");
     }

@@ -67,6 +67,18 @@ public sealed class FileTlsTests(Certificates certificates) : PemTest(certificat
     }
 
     [Fact]
+    public async Task A_node_that_cannot_load_its_certificate_reports_nothing_else()
+    {
+        var system = CreateSystem(Tls() + Tcp.Set("ssl.certificate.path = no-such.pfx"));
+        var log = new Recorder(system, typeof(Akka.Event.Warning));
+        var transport = new SocketTransport(system, system.Settings.Config.GetConfig(TransportSettings.Section), Time);
+
+        await Assert.ThrowsAsync<ConfigurationException>(transport.Listen);
+
+        Assert.Empty(log.Messages);
+    }
+
+    [Fact]
     public async Task An_authority_is_rotated_under_traffic_and_no_frame_is_lost()
     {
         var next = CreateAuthority();
