@@ -74,6 +74,15 @@ internal sealed class ReplicaGroupProcesses : IAsyncDisposable
         Assert.True(UrlOf(name) == await this[name].UrlAsync(), this[name].AllOutput);
     }
 
+    /// <summary>Gives a replica a new key pair, which each process reads at its next start.</summary>
+    public async Task ReplaceKeyAsync(string name)
+    {
+        await using var keys = NodeProcess.Start("keys", "--out", _directory["new"]);
+        Assert.True(await keys.ExitAsync() == 0, keys.AllOutput);
+        foreach (var file in new[] { $"{name}.key", $"{name}.pub" })
+            File.Move(_directory[$"new/{file}"], Path.Combine(KeysDirectory, file), overwrite: true);
+    }
+
     /// <summary>Clients of all replicas that check what they are told, until they are interrupted.</summary>
     public NodeProcess Load(string duration) => NodeProcess.Start(
         ["load", .. Names.SelectMany(name => new[] { "--url", $"{UrlOf(name)}" }), "--keys", KeysDirectory,

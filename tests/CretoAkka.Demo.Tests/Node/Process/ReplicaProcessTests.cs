@@ -140,8 +140,7 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
         _group["node-1"].Hang();
 
         await PutAsync("node-2", "after", "2");
-        var replica = await _http.GetStringAsync(new Uri(_group.UrlOf("node-2"), "/replica"));
-        Assert.Equal("node-2", JsonDocument.Parse(replica).RootElement.GetProperty("primary").GetString());
+        Assert.Equal("node-2", (await StatusAsync("node-2")).GetProperty("primary").GetString());
     }
 
     [SignalFact]
@@ -164,6 +163,64 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
         foreach (var name in _group.Names)
             Assert.True(await _group[name].ExitAsync() == 0, _group[name].AllOutput);
     }
+
+    [SignalFact]
+    public async Task The_manuals_steps_replace_a_key_that_has_signed_a_view_change()
+    {
+        string[] others = ["node-1", "node-2", "node-4"];
+        await _group.StartAsync();
+        await PutAsync("node-1", "before", "1");
+        await ChangeViewAsync(_group.Names);
+
+        await _group["node-3"].KillAsync();
+        await WriteAsync(128);
+        await ChangeViewAsync(others);
+        await _group.ReplaceKeyAsync("node-3");
+        foreach (var name in others)
+        {
+            await _group[name].KillAsync();
+            await _group.RestartAsync(name);
+            Assert.Equal("Voting", (await StatusAsync(name)).GetProperty("mode").GetString());
+            await ServesAsync(name);
+        }
+        Directory.Delete(Path.GetDirectoryName(_group.FileOf("node-3"))!, recursive: true);
+        await _group.RestartAsync("node-3");
+
+        await WriteAsync(320); // A replica without data votes again after two windows of 128.
+        await ServesAsync("node-3");
+        Assert.Equal("1", await GetAsync("node-3", "before"));
+    }
+
+    private async Task ChangeViewAsync(IReadOnlyList<string> running)
+    {
+        // The write that has just succeeded needed three replicas in one view. A fourth may be in any other.
+        var before = (await Task.WhenAll(running.Select(StatusAsync))).OrderBy(ViewOf).ElementAt(1);
+        var primary = before.GetProperty("primary").GetString()!;
+        var backup = running.First(name => name != primary);
+        _group[primary].Hang();
+        await Await.ThatAsync(
+            async () =>
+            {
+                await IsAnsweredAsync(backup); // The view timer runs only while a request waits.
+                var views = await Task.WhenAll(running.Where(name => name != primary).Select(StatusAsync));
+                return views.Max(ViewOf) > ViewOf(before);
+            },
+            "a replica has left the view",
+            Patience);
+        _group[primary].Resume();
+        await WriteAsync(1);
+
+        static long ViewOf(JsonElement status) => status.GetProperty("view").GetInt64();
+    }
+
+    private async Task WriteAsync(int count)
+    {
+        for (var write = 0; write < count; write++)
+            await PutAsync("node-1", "filler", "x");
+    }
+
+    private async Task<JsonElement> StatusAsync(string name) =>
+        JsonElement.Parse(await _http.GetStringAsync(new Uri(_group.UrlOf(name), "/replica")));
 
     private async Task AssertLinearizableAsync()
     {
