@@ -16,9 +16,22 @@ public sealed class RecoveryProperties
     [Trait("Category", "Long")]
     public void A_group_recovers_for_fifty_other_seeds() => Check(LongSeeds.First, runs: 50);
 
-    private static void Check(long firstSeed, int runs)
+    [Fact]
+    [Trait("Decision", "D20")]
+    public void A_node_that_keeps_stalling_cuts_off_only_the_peers_that_hang() =>
+        Check(firstSeed: 1, runs: 4, StallRun.ProblemsOf);
+
+    [Fact]
+    [Trait("Decision", "D20")]
+    [Trait("Category", "Long")]
+    public void A_stalling_node_tells_hung_peers_from_healthy_ones_for_other_seeds() =>
+        Check(LongSeeds.First, runs: 40, StallRun.ProblemsOf);
+
+    private static void Check(long firstSeed, int runs) => Check(firstSeed, runs, OutageRun.ProblemsOf);
+
+    private static void Check(long firstSeed, int runs, Func<long, List<string>> problemsOf)
     {
-        var problems = Enumerable.Range(0, runs).SelectMany(i => OutageRun.ProblemsOf(firstSeed + i)).ToList();
+        var problems = Enumerable.Range(0, runs).SelectMany(i => problemsOf(firstSeed + i)).ToList();
         Assert.True(problems.Count == 0, string.Join('\n', problems));
     }
 }

@@ -25,6 +25,9 @@ public interface ICircuitDoor<TPermit>
     /// </summary>
     TimeSpan OpenTimeout { get; }
 
+    /// <summary>Whether a debugger is attached, so that every pause of this process excuses the peer.</summary>
+    internal bool IsDebugging => false;
+
     /// <summary>Asks for a permit to send a ping or a marker.</summary>
     /// <param name="now">The current monotonic time.</param>
     /// <param name="patience">How long the peer may take to answer.</param>

@@ -25,8 +25,7 @@ namespace CretoAkka.Core.Links;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OutboundLink<TItem, TPermit>
 {
-    // A wake-up that is late by more than this means that this process was paused. Deadlines missed during the pause
-    // are not the peer's fault.
+    // A wake-up that is late by more than this means that this process was paused.
     private static readonly TimeSpan MaxWakeUpDelay = TimeSpan.FromMilliseconds(250);
 
     private readonly LinkCircuit<TPermit> _circuit;
@@ -36,6 +35,7 @@ public sealed class OutboundLink<TItem, TPermit>
     private readonly MarkerPermits<TPermit> _markers;
     private readonly RestartGuard<TPermit> _restarts;
     private readonly OpenCircuitSender<TItem> _whileOpen;
+    private readonly PauseExcuse _excuse = new();
 
     // The open session. Null until the peer has answered a ping of this session.
     private FrameBuilder<TItem>? _session;
@@ -115,6 +115,8 @@ public sealed class OutboundLink<TItem, TPermit>
     /// </summary>
     internal bool NeedsProbeMessage => _circuit.NeedsProbeMessage && !IsTargetStuck && _outbox.Queue.Count == 0;
 
+    private TimeSpan? NextDeadline => Times.Earliest(_pings.NextDeadline, _session?.Markers.Log.NextDeadline);
+
     // The session if markers may be sent, otherwise null. Markers may be sent while the circuit is closed, and while it
     // is half-open once the first ping has been answered.
     private FrameBuilder<TItem>? Active =>
@@ -181,10 +183,9 @@ public sealed class OutboundLink<TItem, TPermit>
     /// <returns>Null if the link has nothing to do until the next event.</returns>
     public TimeSpan? NextDue(TimeSpan now, TimeSpan? besides = null)
     {
-        var deadline = Times.Earliest(_pings.NextDeadline, _session?.Markers.Log.NextDeadline);
         besides = Times.Earliest(besides, _session?.NextDue);
         var next = Times.Earliest(
-            Times.Earliest(NextSend(now), besides), Times.Earliest(deadline, _outbox.Queue.NextExpiry));
+            Times.Earliest(NextSend(now), besides), Times.Earliest(NextDeadline, _outbox.Queue.NextExpiry));
         _wakeAt = next is { } at ? Times.Max(at, now) : null;
         return next;
     }
@@ -219,12 +220,15 @@ public sealed class OutboundLink<TItem, TPermit>
 
     /// <summary>
     /// Cancels the deadlines of all unanswered pings and markers if this process was paused, because it could not have
-    /// seen a timely answer. Call this method before you handle an answer.
+    /// seen a timely answer. A closed circuit does so only once until the peer answers again. Call this method before
+    /// you handle an answer.
     /// </summary>
     /// <param name="now">The current monotonic time.</param>
     public void VoidAfterPause(TimeSpan now)
     {
         if (_wakeAt is not { } due || now - due <= MaxWakeUpDelay || now - due <= _circuit.MarkerInterval * 2)
+            return;
+        if (_circuit.IsClosed && NextDeadline is not null && !_circuit.Gate.IsDebugging && !_excuse.TryExcuse(now))
             return;
         VoidProbes(now);
         _session?.Markers.Log.Void();
@@ -247,7 +251,8 @@ public sealed class OutboundLink<TItem, TPermit>
     {
         ExpireMarkers(now);
         var wasStuck = IsTargetStuck;
-        var (verdict, markers, hasDelivered, hasConfirmed) = _session!.OnAck(acknowledgement, now);
+        var answersMarker = acknowledgement.Marker > _session!.Markers.Log.LastAnswered;
+        var (verdict, markers, hasDelivered, hasConfirmed) = _session.OnAck(acknowledgement, now);
         if (wasStuck && !IsTargetStuck)
             _pings.PingAt(now);
         else if (!wasStuck && IsTargetStuck && markers.Count == 0)
@@ -255,6 +260,9 @@ public sealed class OutboundLink<TItem, TPermit>
         switch (verdict)
         {
             case AckVerdict.Accepted:
+                // A node whose target hangs still acknowledges messages, but lets the markers wait.
+                if (answersMarker || hasConfirmed || (hasDelivered && acknowledgement.WaitingMarker == 0))
+                    _excuse.OnAnswer();
                 foreach (var marker in markers)
                     Settle(marker, now);
                 // A probe may wait behind the target's backlog for longer than the circuit stays half-open.
@@ -408,6 +416,7 @@ public sealed class OutboundLink<TItem, TPermit>
     {
         if (!_pings.TryRemove(number, out var ping))
             return false;
+        _excuse.OnAnswer();
         if (_session is not null && !(fits && _session.Incarnation == incarnation))
         {
             if (ping.IsProbe)

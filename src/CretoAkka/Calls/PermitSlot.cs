@@ -15,7 +15,7 @@ namespace CretoAkka.Calls;
 internal abstract class PermitSlot(SlotTable table)
 {
     private const long Running = 1;
-    private const long Voiding = 2;
+    private const long Locked = 2;
     private const int VersionShift = 2;
     private const int UsesPerStripe = 16;
 
@@ -35,7 +35,7 @@ internal abstract class PermitSlot(SlotTable table)
     private CallTiming _timing;
     private Admission _admission;
     private LatencyRecorder? _samples;
-    private bool _voided;
+    private PauseEffect _pause;
 
     // The gate's counters are striped by processor, and this slot counts its outcomes in this stripe. The stripe is
     // refreshed only every UsesPerStripe permits, because looking up the current processor costs as much as the
@@ -157,7 +157,7 @@ internal abstract class PermitSlot(SlotTable table)
             _samples = samples;
         _timeout = timeout;
         _adaptive = samples is null ? timeout : samples.Timeout;
-        _voided = false;
+        _pause = PauseEffect.None;
         IsUnanswered = false;
         var isSample = samples is not null && samples.Chooses(_samplingSequence += SamplingStep);
         if (isSample || isTimed || now is not null)
@@ -189,9 +189,9 @@ internal abstract class PermitSlot(SlotTable table)
             var seen = Interlocked.CompareExchange(ref _word, running & ~Running, running);
             if (seen == running)
                 return true;
-            if (seen != (running | Voiding))
+            if (seen != (running | Locked))
                 return false;
-            spin.SpinOnce(); // The sweeper is voiding the permit, which takes only a moment.
+            spin.SpinOnce(); // The sweeper is in OnPause, which takes only a moment.
         }
     }
 
@@ -208,7 +208,7 @@ internal abstract class PermitSlot(SlotTable table)
     /// <summary>Reports the outcome to the gate, without switching to the activity of the call.</summary>
     public CompletionReply ReportBare(Outcome outcome, FailureCause cause, TimeSpan now)
     {
-        if (_voided)
+        if (_pause != PauseEffect.None && TryDiscardAfterPause(outcome, now))
             return CompletionReply.Stale;
         if (_samples is not { } samples)
             return Record(outcome, cause, isSlow: false);
@@ -217,7 +217,7 @@ internal abstract class PermitSlot(SlotTable table)
         if (outcome != Outcome.Neutral && _admission.HasPermit)
             Measure(samples, outcome, cause, now);
         else if (outcome == Outcome.Success)
-            Gate.Latency.Answered(now);
+            OnAnswer(now);
         var isSlow = outcome == Outcome.Success && _timing != CallTiming.Untimed && Gate.IsSlow(now - _startedAt);
         return outcome == Outcome.Success && !isSlow && _admission.Counter is { } counter
             ? Gate.CountSuccess(counter, _stripe)
@@ -235,25 +235,28 @@ internal abstract class PermitSlot(SlotTable table)
     }
 
     /// <summary>
-    /// Reports a running permit to the gate as neutral, and gives the call another full timeout. Used after this
-    /// process was paused, because a missing answer then says nothing about the peer.
+    /// Handles a pause of this process that has just ended. A running permit gets another full timeout. If the pause
+    /// excuses the peer, the permit is also reported to the gate as neutral.
     /// </summary>
-    /// <remarks>A permit is voided at most once, so that the caller does not wait forever.</remarks>
-    public void Void(TimeSpan now)
+    /// <remarks>A permit gets only one new deadline, so that the caller does not wait forever.</remarks>
+    public void OnPause(TimeSpan now, bool isDebugging)
     {
         var word = Volatile.Read(ref _word);
-        if (_voided)
+        if ((word & Running) == 0 || Interlocked.CompareExchange(ref _word, word | Locked, word) != word)
+            return;
+        var isFirst = _pause == PauseEffect.None;
+        var isAlwaysExcused = isDebugging || IsCheck || _admission.Counter is null; // A probe has no counter.
+        if (_pause == PauseEffect.Excused || isAlwaysExcused || Gate.CallExcuse.TryExcuse(now))
+            Excuse(); // Before the deadline changes, because the gate finds a probe by its deadline.
+        else
+            _pause = PauseEffect.Extended;
+        if (isFirst)
         {
-            Sweep(now);
-            return;
+            (_seen, _seenSince) = (word, now);
+            Volatile.Write(ref _deadline, NodeClock.SaturatingAdd(now, _timeout).Ticks);
         }
-        if ((word & Running) == 0 || Interlocked.CompareExchange(ref _word, word | Voiding, word) != word)
-            return;
-        ReportBare(Outcome.Neutral, default, now);
-        _voided = true;
-        (_seen, _seenSince) = (word, now);
-        Volatile.Write(ref _deadline, NodeClock.SaturatingAdd(now, _timeout).Ticks);
         Volatile.Write(ref _word, word);
+        Sweep(now);
     }
 
     /// <summary>Ends a running permit as neutral, because the node is stopping.</summary>
@@ -299,6 +302,32 @@ internal abstract class PermitSlot(SlotTable table)
     {
     }
 
+    // A success does not count, because its latency includes the pause. But it shows that the peer answers.
+    [MethodImpl(MethodImplOptions.NoInlining)] // Keeps the common path short.
+    private bool TryDiscardAfterPause(Outcome outcome, TimeSpan now)
+    {
+        if (outcome == Outcome.Success && !IsCheck)
+        {
+            OnAnswer(now);
+            Excuse();
+        }
+        return _pause == PauseEffect.Excused;
+    }
+
+    private void Excuse()
+    {
+        if (_pause != PauseEffect.Excused)
+            Record(Outcome.Neutral, default, isSlow: false);
+        _pause = PauseEffect.Excused;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void OnAnswer(TimeSpan now)
+    {
+        Gate.Latency.Answered(now);
+        Gate.CallExcuse.OnAnswer();
+    }
+
     // If this method were inlined, its caller would have to zero the report's stack space even on the fast path.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private CompletionReply Record(Outcome outcome, FailureCause cause, bool isSlow) => IsCheck
@@ -314,12 +343,12 @@ internal abstract class PermitSlot(SlotTable table)
         });
 
     // An exception is not an answer, so its latency is not sampled. Otherwise calls that fail at once would shorten the
-    // timeout for calls that succeed.
+    // timeout for calls that succeed. Nor is a bad result after a pause, which may be the timeout of a blocking driver.
     private void Measure(LatencyRecorder samples, Outcome outcome, FailureCause cause, TimeSpan now)
     {
-        var isAnswer = outcome == Outcome.Success || cause == FailureCause.Result;
+        var isAnswer = outcome == Outcome.Success || (cause == FailureCause.Result && _pause == PauseEffect.None);
         if (isAnswer)
-            Gate.Latency.Answered(now);
+            OnAnswer(now);
         if (!isAnswer || now.Ticks - _startedAt.Ticks >= _adaptive.Ticks || samples.Calls.WantsAnswer)
             AdjustTimeouts(samples, isAnswer, now);
         if (_timing == CallTiming.Untimed)
@@ -368,6 +397,17 @@ internal abstract class PermitSlot(SlotTable table)
         (_, FailureCause.Timeout) => LatencyStatus.Timeout,
         _ => LatencyStatus.Failure,
     };
+
+    private enum PauseEffect : byte
+    {
+        None,
+
+        // The permit has got a new deadline. Its failure still counts.
+        Extended,
+
+        // The permit has got a new deadline, and was reported as neutral.
+        Excused,
+    }
 }
 
 /// <summary>

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using CretoAkka.Gates;
 using CretoAkka.Peers;
@@ -14,8 +15,7 @@ namespace CretoAkka.Calls;
 /// </remarks>
 internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
 {
-    // A longer gap between two sweeps means that this process was paused. Deadlines that passed during the pause are
-    // not the peers' fault.
+    // A longer gap between two sweeps means that this process was paused, or is short of threads.
     private static readonly TimeSpan MaxSweepGap = TimeSpan.FromMilliseconds(250);
 
     private const long MinTick = TimeSpan.TicksPerMillisecond;
@@ -146,7 +146,7 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
             if (slot is null)
                 continue;
             if (paused)
-                slot.Void(now);
+                slot.OnPause(now, Debugger.IsAttached);
             else if (slot.IsIdle(now))
                 _retiring.Add(slot);
             else

@@ -58,6 +58,10 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
 
     TimeSpan ICircuitDoor<long>.OpenTimeout => Rules.OpenTimeout;
 
+    bool ICircuitDoor<long>.IsDebugging => IsDebugging;
+
+    protected bool IsDebugging { get; set; }
+
     protected OutboundLink<string, long> Link { get; }
 
     protected SessionPolicy Policy { get; private set; }

@@ -57,6 +57,25 @@ public abstract class OutboundLinkTests(LinkPeer peer) : LinkWorld(peer)
         Assert.Equal((CircuitState.Closed, 1L), (Circuit.State, Ignored));
     }
 
+    [Theory]
+    [Trait("Decision", "D20")]
+    [InlineData(false, CircuitState.Open, 1)]
+    [InlineData(true, CircuitState.Closed, 6)]
+    public void Only_under_a_debugger_does_every_pause_excuse_a_silent_peer(
+        bool isDebugging, CircuitState state, long excused)
+    {
+        IsDebugging = isDebugging;
+        Send("a");
+        Welcome();
+        for (var i = 0; i < 6; i++)
+        {
+            StandStill(2 * T);
+            Advance();
+        }
+
+        Assert.Equal((state, excused), (Circuit.State, Ignored));
+    }
+
     [Fact]
     public void Unacknowledged_messages_are_resent_in_a_new_session_after_the_peer_restarts()
     {

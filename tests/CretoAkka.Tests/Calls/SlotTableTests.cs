@@ -120,6 +120,23 @@ public class SlotTableTests
         return new WeakReference(slot);
     }
 
+    [Theory]
+    [Trait("Decision", "D20")]
+    [InlineData(false, 1)]
+    [InlineData(true, 3)]
+    public void Only_under_a_debugger_does_every_pause_excuse_a_call(bool isDebugging, int excused)
+    {
+        for (var i = 0; i < 3; i++)
+        {
+            var slot = Begin(_table, default);
+            _time.Advance(Timeout);
+            slot.OnPause(_clock.Now, isDebugging);
+            Assert.True(slot.Fail(new IOException()).IsFaulted);
+        }
+
+        Assert.Equal((excused, 3 - excused), (_gate.Stats().Neutral, _gate.Stats().Failures));
+    }
+
     private CallSlot<int> Begin(SlotTable table, CancellationToken caller)
     {
         var slot = CallSlot<int>.Rent(table);

@@ -92,6 +92,9 @@ internal sealed class CircuitGate
     /// <summary>The latencies and the adaptive timeout of each kind of call.</summary>
     public CallKinds Kinds { get; } = new();
 
+    /// <summary>Excuses calls after a pause. The session has its own: a peer may answer it and hang on calls.</summary>
+    public PauseExcuse CallExcuse { get; } = new();
+
     /// <inheritdoc cref="IsolationLease.IsPresumedAbsent"/>
     public bool IsPresumedAbsent => _lease.IsPresumedAbsent;
 

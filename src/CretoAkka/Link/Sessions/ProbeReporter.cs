@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Links;
@@ -21,6 +22,8 @@ internal sealed class ProbeReporter(CircuitGate gate, Action? newIncarnation = n
 
     /// <inheritdoc/>
     public TimeSpan OpenTimeout => gate.Peer.Settings.Circuit.OpenTimeout;
+
+    bool ICircuitDoor<Admission>.IsDebugging => Debugger.IsAttached;
 
     private LatencyRecorder Acks => gate.Latency.EnsureSession(gate.Peer);
 
