@@ -34,6 +34,9 @@ public sealed record Circuit
     // After 64 doublings even a single tick exceeds TimeSpan.MaxValue, so counting further has no effect.
     private const int MaxDoublings = 64;
 
+    // Each disputed probe doubles the wait for the next one. The limit lets a repaired peer return soon.
+    private const int MaxDisputedProbes = 4;
+
     private Circuit() { }
 
     /// <summary>Creates a closed circuit without any history.</summary>
@@ -118,6 +121,12 @@ public sealed record Circuit
 
     // The number of probes that have failed since the circuit was last closed.
     private int FailedProbes { get; set; }
+
+    /// <summary>
+    /// How many probes in a row the application has failed, beginning with one that followed an answered ping. Always 0
+    /// if calls opened the circuit, because pings do not close such a circuit anyway.
+    /// </summary>
+    internal int DisputedProbes { get; private set; }
 
     // The exponent of the last open period. The trip that began it has already raised BackoffExponent for the next.
     private int LastExponent => Math.Max(0, BackoffExponent - 1);
@@ -591,6 +600,7 @@ public sealed record Circuit
         opened.AllowsEarlyProbes = failure.IsUnanswered || (AllowsEarlyProbes && failure.Cause == FailureCause.Timeout);
         if (isEarly && Cause == TransitionCause.LastResort)
             return opened;
+        opened.DisputedProbes = Disputes(failure) ? Math.Min(DisputedProbes + 1, MaxDisputedProbes) : 0;
         if (State == CircuitState.HalfOpen)
             opened.FailedProbes = Math.Min(FailedProbes + 1, MaxDoublings);
         else if (failure.Kind == CircuitInput.What.Fail)
@@ -599,6 +609,12 @@ public sealed record Circuit
             opened.BackoffExponent = policy.Backoff.Grow(policy.OpenTimeout, opened.BackoffExponent);
         return opened;
     }
+
+    // The session may notice a pause before the application's timeouts do, so reports dispute its probes too.
+    private bool Disputes(in CircuitInput failure) =>
+        (OpenedBy, failure.Kind) is (null, _) or (OutcomeSource.Session, CircuitInput.What.ReportFailure)
+        && failure.Source == OutcomeSource.Calls
+        && (Cause == TransitionCause.PeerAnswered || DisputedProbes > 0);
 
     // The half-open period expired without a failed probe, so the circuit reopens for as long as the last time.
     private Circuit Reopen(TimeSpan now, CircuitPolicy policy) =>
@@ -639,6 +655,7 @@ public sealed record Circuit
         IsSessionSilent = IsSessionSilent && state != CircuitState.Closed,
         OpenedBy = state != CircuitState.Closed && mode == CircuitMode.Automatic ? OpenedBy : null,
         FailedProbes = state != CircuitState.Closed ? FailedProbes : 0,
+        DisputedProbes = state != CircuitState.Closed && mode == CircuitMode.Automatic ? DisputedProbes : 0,
         IsAnswered = false,
         AllowsEarlyProbes = AllowsEarlyProbes && state != CircuitState.Closed && mode == CircuitMode.Automatic,
         WaitsForCallsUntil = SaturatingAdd(now, policy.OpenTimeout),

@@ -33,9 +33,9 @@ internal abstract class LinkCircuit(LinkPolicy policy)
     /// <summary>
     /// Whether only the window and the drain rate limit the messages of all classes, although the circuit is not
     /// closed. Only calls close a circuit that calls have opened. Such a call may be an Ask, and behind a backlog each
-    /// probe would fail too.
+    /// probe would fail too. So would the work whose timeouts the application reports.
     /// </summary>
-    public bool SendsForCalls => Circuit.OpenedBy == OutcomeSource.Calls;
+    public bool SendsForCalls => Circuit is { OpenedBy: OutcomeSource.Calls } or { DisputedProbes: > 0 };
 
     /// <summary>Whether the application's messages wait. Pings and empty markers still leave.</summary>
     public bool HoldsMessages => Policy.HoldsWhileOpen && State == CircuitState.Open && !SendsForCalls;

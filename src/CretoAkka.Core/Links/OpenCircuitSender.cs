@@ -68,13 +68,12 @@ internal sealed class OpenCircuitSender<TItem>(LinkCircuit circuit, IPeerWay<TIt
     // lost marker is then repeated before it.
     private TimeSpan? MarkerDueAt(FrameBuilder<TItem> session)
     {
-        var isOpenedByCalls = circuit.Circuit.OpenedBy == OutcomeSource.Calls;
         var isNeeded = session.Mailbox == MailboxState.Stuck
-            || ((circuit.Mode == CircuitMode.ForcedOpen || isOpenedByCalls)
+            || ((circuit.Mode == CircuitMode.ForcedOpen || circuit.SendsForCalls)
                 && (session.HasUnacknowledged || session.Mailbox == MailboxState.Full));
         return !isNeeded ? null
             : session.Markers.Log.Waiting == 0 ? TimeSpan.Zero
-            : isOpenedByCalls ? _markedAt + circuit.Policy.ProbeInterval
+            : circuit.SendsForCalls ? _markedAt + circuit.Policy.ProbeInterval
             : null;
     }
 }

@@ -178,6 +178,9 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
             Pass(T / 25);
     }
 
+    protected CircuitInput LostProbe() =>
+        CircuitInput.Fail(Circuit.Generation, FailureCause.Loss, OutcomeSource.Session);
+
     /// <summary>Applies an input to the circuit from outside the link, and advances the link.</summary>
     protected CircuitReply Command(in CircuitInput input)
     {

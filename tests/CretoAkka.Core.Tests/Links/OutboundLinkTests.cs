@@ -118,18 +118,25 @@ public abstract class OutboundLinkTests(LinkPeer peer) : LinkWorld(peer)
     }
 
     [Fact]
-    public void Each_probe_that_fails_doubles_the_interval_between_pings_up_to_the_open_timeout()
+    public void Each_probe_that_fails_doubles_the_interval_between_pings_up_to_the_open_timeout() =>
+        Assert.Equal([2, 4, 8, 16, 30, 30], IntervalsAfter(LostProbe));
+
+    [Fact]
+    [Trait("Decision", "D4")]
+    public void Each_probe_that_a_report_fails_doubles_the_wait_up_to_eight_intervals() =>
+        Assert.Equal([1, 2, 4, 8, 8, 8], IntervalsAfter(() => CircuitInput.ReportFailure()));
+
+    private List<double> IntervalsAfter(Func<CircuitInput> failure)
     {
         Trip();
         List<double> intervals = [];
         for (var i = 0; i < 6; i++)
         {
             Command(CircuitInput.Answer(Circuit.Generation));
-            Command(CircuitInput.ReportFailure());
+            Command(failure());
             intervals.Add((Link.NextDue(Now)!.Value - Now).TotalSeconds);
         }
-
-        Assert.Equal([2, 4, 8, 16, 30, 30], intervals);
+        return intervals;
     }
 
     public sealed class Ordered() : OutboundLinkTests(new OrderedPeer());

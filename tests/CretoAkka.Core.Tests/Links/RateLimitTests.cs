@@ -30,7 +30,7 @@ public sealed class RateLimitTests : OrderedLinkWorld
         Trip();
         Send(Many(4), Batch);
         Command(CircuitInput.Answer(Circuit.Generation));
-        Command(CircuitInput.ReportFailure());
+        Command(LostProbe());
         Send("waits", Batch);
 
         Assert.Equal(Many(4), Sent);

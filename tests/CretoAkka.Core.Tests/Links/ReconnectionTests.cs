@@ -76,7 +76,7 @@ public abstract class ReconnectionTests : LinkWorld
         Turn = T / 5;
         Trip();
         Command(CircuitInput.Answer(Circuit.Generation));
-        Command(CircuitInput.ReportFailure());
+        Command(LostProbe());
         var before = Hellos.Count;
         Pass(T * 1.9);
         Assert.Equal(before, Hellos.Count);
