@@ -21,6 +21,7 @@ public sealed class SlowAnswerTests(ITestOutputHelper output) : CallingNode
             Pass(29 * 60);
             Assert.Equal(Seconds(4), A.Circuits.GetTimeout("b"));
             Pass(31 * 60);
+            Answer(1); // The first call after an idle time gets the base timeout.
         }
     }
 

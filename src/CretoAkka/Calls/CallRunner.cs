@@ -130,6 +130,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         var samples = options?.Kind is { Length: > 0 } kind ? RecorderOf(gate, kind) : gate.Latency;
         var isClosed = gate.TryAdmitFreely(out var admission);
         var timeout = options is null && isClosed && !samples.Calls.MayLengthen(gate.Peer.Settings)
+            && !samples.MayReconnect(slots.SweptAt)
             ? samples.Timeout
             : options?.Timeout ?? TimeoutOf(gate, samples, options, isClosed);
         TimeSpan? now = isClosed ? null
@@ -148,7 +149,8 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         if (hasFloor)
             samples.Calls.IncludesHttp = true;
         var longest = options is { WaitsForPeer: true } ? settings.AdaptiveTimeout?.MaxTimeout : null;
-        return samples.Calls.Next(longest ?? samples.Timeout, settings, hasFloor || !isClosed, slots.SweptAt);
+        var needsBase = hasFloor || !isClosed || gate.Latency.MayReconnect(slots.SweptAt);
+        return samples.Calls.Next(longest ?? samples.Timeout, settings, needsBase, slots.SweptAt);
     }
 
     private static Circuit? AdmitProbe(

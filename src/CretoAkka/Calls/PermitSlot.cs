@@ -349,6 +349,8 @@ internal abstract class PermitSlot(SlotTable table)
         var isAnswer = outcome == Outcome.Success || (cause == FailureCause.Result && _pause == PauseEffect.None);
         if (isAnswer)
             OnAnswer(now);
+        else if (cause == FailureCause.Timeout)
+            Gate.Latency.TimedOut(_startedAt);
         if (!isAnswer || now.Ticks - _startedAt.Ticks >= _adaptive.Ticks || samples.Calls.WantsAnswer)
             AdjustTimeouts(samples, isAnswer, now);
         if (_timing == CallTiming.Untimed)

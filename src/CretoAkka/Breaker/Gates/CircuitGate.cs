@@ -87,7 +87,10 @@ internal sealed class CircuitGate
 
     /// <inheritdoc cref="PeerReport.NextCallTimeout"/>
     public TimeSpan NextCallTimeout => Latency.Calls.Next(
-        Latency.Timeout, Peer.Settings, needsBase: !Circuit.AdmitsFreely || Latency.Calls.IncludesHttp, Now);
+        Latency.Timeout,
+        Peer.Settings,
+        needsBase: !Circuit.AdmitsFreely || Latency.Calls.IncludesHttp || Latency.MayReconnect(Now),
+        Now);
 
     /// <summary>The latencies and the adaptive timeout of each kind of call.</summary>
     public CallKinds Kinds { get; } = new();

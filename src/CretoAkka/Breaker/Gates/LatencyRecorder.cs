@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Latency;
 using CretoAkka.Diagnostics;
@@ -21,6 +22,7 @@ internal sealed class LatencyRecorder
     public const string SessionKind = "\0session";
 
     private const int SamplesInAverage = 8;
+    private const long IdleAfter = 30 * TimeSpan.TicksPerSecond;
     private const long Never = -TimeSpan.TicksPerMillisecond;
 
     private static readonly LatencyStats Nothing = new(0, default, default, default, default);
@@ -35,6 +37,7 @@ internal sealed class LatencyRecorder
     private long _sessionTimeout;
     private long _average;
     private long _lastAnswer = Never;
+    private long _timedOutCallStart;
     private volatile LatencyStats _stats = Nothing;
     private LatencyRecorder? _session;
 
@@ -102,6 +105,20 @@ internal sealed class LatencyRecorder
     /// without new samples, because only that method raises the sampling rate again.
     /// </summary>
     public bool IsChoosing => Volatile.Read(ref _sampleRate) < uint.MaxValue;
+
+    /// <summary>
+    /// Returns whether the peer has been idle for so long that a call may have to connect first. That ends with an
+    /// answer, or when a call times out although it had time to connect.
+    /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public bool MayReconnect(TimeSpan now)
+    {
+        var idleSince = Volatile.Read(ref _lastAnswer) + IdleAfter;
+        return now.Ticks >= idleSince && Volatile.Read(ref _timedOutCallStart) < idleSince;
+    }
+
+    /// <summary>Records that a call has timed out.</summary>
+    public void TimedOut(TimeSpan startedAt) => Volatile.Write(ref _timedOutCallStart, startedAt.Ticks);
 
     /// <summary>Returns <see cref="Session"/>, and creates it if there is none.</summary>
     public LatencyRecorder EnsureSession(Peer peer)
