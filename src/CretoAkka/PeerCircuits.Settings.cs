@@ -84,10 +84,13 @@ public sealed partial class PeerCircuits
     public bool UpdateSettings(CretoSettings settings)
     {
         ArgumentNullException.ThrowIfNull(settings);
-        settings.Validate();
-        MembersCheck.Check(settings, Self.Value, ConfigurationOrigin.Code);
         lock (_declaring)
-            return Replace(settings);
+        {
+            var before = Settings;
+            var isChanged = Replace(settings);
+            _updater.WarnOfUnusedTimeout(before, settings);
+            return isChanged;
+        }
     }
 
     /// <summary>
@@ -107,7 +110,7 @@ public sealed partial class PeerCircuits
             // If the configuration is unchanged, keep the changes that an operator has made since it was read.
             if (_source?.Read() is not { } read || read == _read)
                 return false;
-            var isChanged = UpdateSettings(read);
+            var isChanged = Replace(read);
             _read = read;
             return isChanged;
         }
@@ -115,6 +118,8 @@ public sealed partial class PeerCircuits
 
     private bool Replace(CretoSettings settings)
     {
+        settings.Validate();
+        MembersCheck.Check(settings, Self.Value, ConfigurationOrigin.Code);
         var changes = SettingsDifference.Between(Settings, settings);
         if (changes.IsEmpty)
             return false;

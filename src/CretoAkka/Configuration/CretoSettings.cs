@@ -20,7 +20,11 @@ namespace CretoAkka.Configuration;
 /// <example>
 /// <code>
 /// var reference = CretoSettings.Reference;
-/// var all = reference.Default with { RequestTimeout = TimeSpan.FromSeconds(5) };
+/// var all = reference.Default with
+/// {
+///     RequestTimeout = TimeSpan.FromSeconds(20),
+///     AdaptiveTimeout = reference.Default.AdaptiveTimeout! with { ShortensCalls = false },
+/// };
 /// var settings = (reference with { Default = all }).Validate();
 /// var system = ActorSystem.Create("node", BootstrapSetup.Create().And(new PeerCircuitsSetup { Settings = settings }));
 /// </code>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Event;
 using CretoAkka.Configuration;
+using CretoAkka.Configuration.Keys;
 using CretoAkka.Gates;
 
 namespace CretoAkka.Peers;
@@ -8,6 +9,8 @@ namespace CretoAkka.Peers;
 /// <summary>Applies changed settings, from code or from a reload, to the peers of this node. Thread-safe.</summary>
 internal sealed class SettingsUpdater(PeerTable peers, ILoggingAdapter log)
 {
+    private int _hasWarnedOfTimeout;
+
     private CretoSettings Current => peers.Settings;
 
     /// <inheritdoc cref="PeerCircuits.UpdateSettings(PeerId, PeerSettings)"/>
@@ -22,6 +25,7 @@ internal sealed class SettingsUpdater(PeerTable peers, ILoggingAdapter log)
                     $"These settings change the address or the session of '{peer}'. Remove the peer, and add it again.",
                     nameof(settings));
             (Current with { Peers = ImmutableDictionary<PeerId, PeerSettings>.Empty.Add(peer, settings) }).Validate();
+            WarnOfUnusedTimeout(now, settings);
             peers.Pin(peer); // A peer with settings of its own is never evicted.
             if (!peers.Apply(gate, settings))
                 return false;
@@ -41,6 +45,7 @@ internal sealed class SettingsUpdater(PeerTable peers, ILoggingAdapter log)
                     "The settings for all peers must not have an address, and must not change session.",
                     nameof(settings));
             peers.UseSettings((Current with { Default = settings }).Validate());
+            WarnOfUnusedTimeout(before, settings);
             var followers = peers.Gates
                 .Where(gate => !gate.Peer.HasOwnSettings && !Current.Peers.ContainsKey(gate.Peer.Id))
                 .ToList();
@@ -87,6 +92,24 @@ internal sealed class SettingsUpdater(PeerTable peers, ILoggingAdapter log)
             WarnOfSkippedPeers(before);
             peers.AddConfigured();
         }
+    }
+
+    /// <summary>Warns, once for the node, if code has changed a request timeout that calls ignore.</summary>
+    public void WarnOfUnusedTimeout(CretoSettings before, CretoSettings after)
+    {
+        WarnOfUnusedTimeout(before.Default, after.Default);
+        foreach (var peer in after.SortedPeers)
+            WarnOfUnusedTimeout(before.For(peer), after.For(peer));
+    }
+
+    private void WarnOfUnusedTimeout(PeerSettings before, PeerSettings after)
+    {
+        if (after.RequestTimeout != before.RequestTimeout && UnusedTimeouts.IsUnused(after)
+            && Interlocked.Exchange(ref _hasWarnedOfTimeout, 1) == 0)
+            log.Warning(
+                "RequestTimeout = {Timeout} does not apply to calls, because the adaptive timeout replaces it. Set "
+                + "AdaptiveTimeout.ShortensCalls to false (adaptive-timeout.shortens-calls = off)",
+                after.RequestTimeout);
     }
 
     private void ApplyNodeSettings(CircuitGate gate, CretoSettings before)

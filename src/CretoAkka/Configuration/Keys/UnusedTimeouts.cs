@@ -28,13 +28,16 @@ internal static class UnusedTimeouts
             : [];
     }
 
+    /// <summary>Returns whether calls ignore the request timeout of these settings.</summary>
+    public static bool IsUnused(PeerSettings settings) =>
+        settings.AdaptiveTimeout is { ShortensCalls: true } adaptive && adaptive.BaseTimeout != settings.RequestTimeout;
+
     private static IEnumerable<ConfigurationProblem> In(ObjectNode section, string[] above, CretoSettings settings) =>
         from circuits in settings.Peers.OrderBy(peer => peer.Key.Value, StringComparer.Ordinal)
             .Select(peer => (
                 Path: (string[])[.. above, CretoKeys.Circuits, CretoKeys.Peers, peer.Key.Value], Settings: peer.Value))
             .Prepend(([.. above, CretoKeys.Circuits], settings.Default))
-        where circuits.Settings.AdaptiveTimeout is { ShortensCalls: true } adaptive
-            && adaptive.BaseTimeout != circuits.Settings.RequestTimeout
+        where IsUnused(circuits.Settings)
         let written = section.Find([.. circuits.Path, PeerKeys.RequestTimeout.Path])
         where written is not null && !IsDefault(written, circuits.Settings)
         let path = string.Join('.', circuits.Path.Select(HoconText.Segment).Prepend(CretoKeys.Root))
