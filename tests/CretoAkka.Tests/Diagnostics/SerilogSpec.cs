@@ -51,10 +51,10 @@ public sealed class SerilogSpec() : TestKit("""
         bulk.UpdateSettings(bulk.Settings.Default with { RequestTimeout = TimeSpan.FromSeconds(7) });
 
         var line = await _lines.NextAsync(
-            "Settings of all circuits {Before} -> {After}. Peers that keep their own, from a file or from code: {Count}. "
+            "Settings of all circuits changed: {Changes}. Peers that keep their own, from a file or from code: {Count}. "
             + "Change those with UpdateSettings(peer, settings)");
         Assert.Contains("CretoAkka.PeerCircuits.bulk", line.Source, StringComparison.Ordinal);
-        Assert.Contains("RequestTimeout = 00:00:07", line.Text, StringComparison.Ordinal);
+        Assert.Contains("request-timeout 10s -> 7s", line.Text, StringComparison.Ordinal);
     }
 
     private sealed record WrittenLine(string Template, string Text, string? Peer, string? Source);

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using CretoAkka.Configuration.Keys;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Diagnostics;
 using CretoAkka.Gates;
@@ -56,7 +57,9 @@ internal sealed class CircuitAnnouncer(
                 break;
             case SettingsApplied s:
                 if (!s.IsOneOfMany)
-                    log.Warning("Circuit {Peer}: settings {Before} -> {After}", s.Peer, s.Before, s.After);
+                    log.Warning(
+                        "Circuit {Peer}: settings changed: {Changes}",
+                        s.Peer, SettingsDifference.Describe(s.Before, s.After));
                 shared.Node.Publish(new SettingsChanged(s.Peer, s.Before, s.After));
                 break;
         }

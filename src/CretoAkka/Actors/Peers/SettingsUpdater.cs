@@ -51,13 +51,13 @@ internal sealed class SettingsUpdater(PeerTable peers, ILoggingAdapter log)
                 .ToList();
             if (settings != before)
                 log.Warning(
-                    "Settings of all circuits {Before} -> {After}. Peers that keep their own, from a file or from "
+                    "Settings of all circuits changed: {Changes}. Peers that keep their own, from a file or from "
                     + "code: {Count}. Change those with UpdateSettings(peer, settings)",
-                    before, settings, peers.Names.Count - followers.Count);
+                    SettingsDifference.Describe(before, settings), peers.Names.Count - followers.Count);
             foreach (var gate in followers)
             {
                 var own = gate.Peer.Settings;
-                peers.Apply(gate, settings with { Address = own.Address, Session = own.Session });
+                peers.Apply(gate, settings with { Address = own.Address, Session = own.Session }, isOneOfMany: true);
             }
             return settings != before;
         }

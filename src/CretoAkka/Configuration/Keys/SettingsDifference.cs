@@ -42,6 +42,10 @@ internal static class SettingsDifference
         ];
     }
 
+    /// <summary>Lists the values that differ between two settings of a circuit, for a log entry.</summary>
+    public static string Describe(PeerSettings before, PeerSettings after) => string.Join(
+        ", ", Changes(PeerKeys.Own, PeerDraft.Of(before), PeerDraft.Of(after), prefix: "", isReadAtStart: _ => false));
+
     private static bool IsReloadable(string path) =>
         !path.StartsWith($"{CretoKeys.Circuits}.fallback.", StringComparison.Ordinal)
         && Reloadable.Any(prefix => path.StartsWith(prefix, StringComparison.Ordinal));
