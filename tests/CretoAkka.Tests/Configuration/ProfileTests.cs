@@ -12,6 +12,7 @@ public sealed class ProfileTests
         { "high-performance.conf", 10, 15, 2, 5 },
         { "unreliable.conf", 3, 60, 2, 20 },
         { "critical.conf", 2, 120, 5, 10 },
+        { "classic.conf", 5, 30, 2, 10 },
         { "lan.conf", 5, 15, 2, 5 },
         { "wan.conf", 5, 60, 2, 20 },
         { "raft.conf", 3, 0.5, 2, 10 },
@@ -98,15 +99,18 @@ public sealed class ProfileTests
         Assert.Empty(CretoConfiguration.Reference.WithFile(file).Warnings());
     }
 
-    [Fact]
-    public void A_file_beside_the_including_file_takes_precedence_over_a_profile_of_that_name()
+    [Theory]
+    [InlineData("wan", "wan.conf")]
+    [InlineData("classic", "classic.conf")]
+    [InlineData("classic.conf", "classic.conf")]
+    public void A_file_beside_the_including_file_takes_precedence_over_a_profile_of_that_name(string name, string file)
     {
         using var folder = new TemporaryFolder();
-        folder.Write("wan.conf", "creto.circuit-breaker.timeout = 42s");
+        folder.Write(file, "creto.circuit-breaker.timeout = 42s");
 
         Assert.Equal(
             TimeSpan.FromSeconds(42),
-            CretoSettings.Load(folder.Write("node.conf", "include \"wan\"")).Default.Circuit.OpenTimeout);
+            CretoSettings.Load(folder.Write("node.conf", $"include \"{name}\"")).Default.Circuit.OpenTimeout);
     }
 
     [Fact]
@@ -121,8 +125,8 @@ public sealed class ProfileTests
     [InlineData("wan.conf")]
     [InlineData("")]
     public void An_unknown_profile_is_refused_with_the_list_of_known_profiles(string name) => Assert.Equal(
-        $"the configuration: there is no profile \"{name}\"; expected one of critical, high-performance, lan, raft,"
-            + " sockets, tls, unreliable, wan.",
+        $"the configuration: there is no profile \"{name}\"; expected one of classic, critical, high-performance,"
+            + " lan, raft, sockets, tls, unreliable, wan.",
         Assert.Throws<CretoConfigurationException>(() => CretoConfiguration.Reference.WithProfile(name)).Message);
 
     [Fact]
