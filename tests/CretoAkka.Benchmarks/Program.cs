@@ -1,18 +1,24 @@
 using BenchmarkDotNet.Configs;
 using BenchmarkDotNet.Running;
+using CretoAkka.Benchmarks.Cascades;
 using CretoAkka.Benchmarks.Links;
 using CretoAkka.Benchmarks.Ratios;
 using CretoAkka.Benchmarks.Rounds;
 using CretoAkka.Benchmarks.Throughput;
 
 // `ratios` compares the library with its alternatives. `throughput` runs four replicas under load. `link` sends bulk
-// data over a link with delayed packets. Other arguments go to BenchmarkDotNet, as in `-- --filter '*'`.
+// data over a link with delayed packets. `cascade` lets a dependency of a service hang.
+// Other arguments go to BenchmarkDotNet, as in `-- --filter '*'`.
 if (args is ["ratios", .. var rest])
     return await Task.Run(() => RatioCommand.Run(rest));
 if (args is ["throughput", .. var options])
     return await Task.Run(() => ThroughputCommand.Run(options));
 if (args is ["link", .. var choices])
     return await LinkCommand.Run(choices);
+if (args is ["cascade", .. var lengths])
+    return await CascadeCommand.Run(lengths);
+if (args is [CascadeService.Command, var plan])
+    return CascadeService.Serve(plan);
 if (args is [RoundProcess.Command, var side])
 {
     await RoundProcess.Serve(Enum.Parse<RoundSide>(side));

@@ -1,0 +1,98 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Text.Json;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.Logging;
+
+namespace CretoAkka.Benchmarks.Cascades;
+
+/// <summary>
+/// <c>cascade [SECONDS...]</c>: compares how breakers protect a service while one of its two dependencies is silent.
+/// Each argument is the length of the outage in one run.
+/// </summary>
+internal static class CascadeCommand
+{
+    // The recovery depends on when in the open period the outage ends, so these lengths cover one such period.
+    private static readonly int[] DefaultOutages = [50, 60, 70];
+
+    // Long enough to fill Polly's window of outcomes.
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(35);
+
+    public static async Task<int> Run(string[] args)
+    {
+        var outages = args is [] ? DefaultOutages
+            : Array.ConvertAll(args, arg => int.TryParse(arg, CultureInfo.InvariantCulture, out var value) ? value : 0);
+        if (outages.Any(seconds => seconds <= 0))
+        {
+            await Console.Error.WriteLineAsync("usage: cascade [SECONDS...], with the length of each run's outage");
+            return 2;
+        }
+        List<CascadeResult> results = [];
+        foreach (var seconds in outages)
+        {
+            await Console.Error.WriteLineAsync($"An outage of {seconds} s ...");
+            results.AddRange(await Measure(TimeSpan.FromSeconds(seconds)));
+        }
+        Print(results);
+        return 0;
+    }
+
+    // The services mostly wait, so they run side by side and meet the same outage.
+    private static async Task<CascadeResult[]> Measure(TimeSpan length)
+    {
+        var outage = new Outage(Outage.Now + WarmUp, length);
+        await using var healthy = await StartDependency(isSilent: () => false);
+        await using var failing = await StartDependency(isSilent: () => outage.Contains(Outage.Now));
+        return await Task.WhenAll(
+            from callers in Enum.GetValues<Callers>()
+            from breaker in Enum.GetValues<Breaker>()
+            select RunService(new(callers, breaker, new(healthy.Urls.Single()), new(failing.Urls.Single()), outage)));
+    }
+
+    private static async Task<WebApplication> StartDependency(Func<bool> isSilent)
+    {
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        var app = builder.Build();
+        app.Urls.Add("http://127.0.0.1:0");
+        app.Run(request =>
+            isSilent() ? new TaskCompletionSource().Task.WaitAsync(request.RequestAborted) : Task.CompletedTask);
+        await app.StartAsync();
+        return app;
+    }
+
+    private static async Task<CascadeResult> RunService(CascadePlan plan)
+    {
+        var program = typeof(CascadeCommand).Assembly.Location;
+        using var process = Process.Start(
+            new ProcessStartInfo("dotnet", [program, CascadeService.Command, JsonSerializer.Serialize(plan)])
+            {
+                UseShellExecute = false,
+                RedirectStandardOutput = true,
+            })!;
+        var output = await process.StandardOutput.ReadToEndAsync();
+        await process.WaitForExitAsync();
+        return process.ExitCode == 0
+            ? JsonSerializer.Deserialize<CascadeResult>(output)!
+            : throw new InvalidOperationException($"The service {plan.Breaker} ended with status {process.ExitCode}.");
+    }
+
+    private static void Print(List<CascadeResult> results)
+    {
+        Console.WriteLine("| Callers | Breaker | First refusal, s | Most threads | Healthy in 1 s, % | Recovery, s |");
+        Console.WriteLine("|---|---|---|---|---|---|");
+        foreach (var runs in results.GroupBy(result => (result.Callers, result.Breaker)))
+            Console.WriteLine(
+                $"| {runs.Key.Callers} | {runs.Key.Breaker} | {Cell(runs, run => run.FirstRefusal?.TotalSeconds)} "
+                + $"| {Cell(runs, run => run.MaxThreads)} | {Cell(runs, run => 100 * run.HealthyShare)} "
+                + $"| {Cell(runs, run => run.Recovery?.TotalSeconds)} |");
+    }
+
+    // The median and the range. Null stands for something that did not happen during the run.
+    private static string Cell(IEnumerable<CascadeResult> runs, Func<CascadeResult, double?> measure)
+    {
+        var sorted = runs.Select(measure).OrderBy(value => value ?? double.MaxValue)
+            .Select(value => value?.ToString("F0", CultureInfo.InvariantCulture) ?? "never").ToList();
+        return sorted[0] == sorted[^1] ? sorted[0] : $"{sorted[sorted.Count / 2]} ({sorted[0]}-{sorted[^1]})";
+    }
+}
