@@ -45,6 +45,20 @@ public sealed class IdlePeerTests : CallingNode
     }
 
     [Fact]
+    public void A_caller_that_gives_up_on_a_hung_peer_ends_the_base_timeout_too()
+    {
+        Start(nodes: "a");
+        Answer(20);
+        Pass(31);
+        using var caller = new CancellationTokenSource(Seconds(2), A.Time);
+
+        _ = A.Circuits.TryExecuteAsync("b", _ => new TaskCompletionSource<int>().Task, caller.Token).AsTask();
+        Pass(3);
+
+        AssertHangEndsAfter(0.1, "min-timeout");
+    }
+
+    [Fact]
     public void A_peer_that_answers_pings_is_not_idle()
     {
         Start();

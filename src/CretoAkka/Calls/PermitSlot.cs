@@ -214,6 +214,8 @@ internal abstract class PermitSlot(SlotTable table)
             return Record(outcome, cause, isSlow: false);
         if (outcome == Outcome.Success)
             Gate.Peer.HealthCheck?.OnCallSucceeded(_startedAt);
+        else if (cause == FailureCause.Timeout && now - _startedAt >= _adaptive)
+            Gate.Latency.TimedOut(_startedAt); // The caller's own timeout may have ended the call.
         if (outcome != Outcome.Neutral && _admission.HasPermit)
             Measure(samples, outcome, cause, now);
         else if (outcome == Outcome.Success)
@@ -349,8 +351,6 @@ internal abstract class PermitSlot(SlotTable table)
         var isAnswer = outcome == Outcome.Success || (cause == FailureCause.Result && _pause == PauseEffect.None);
         if (isAnswer)
             OnAnswer(now);
-        else if (cause == FailureCause.Timeout)
-            Gate.Latency.TimedOut(_startedAt);
         if (!isAnswer || now.Ticks - _startedAt.Ticks >= _adaptive.Ticks || samples.Calls.WantsAnswer)
             AdjustTimeouts(samples, isAnswer, now);
         if (_timing == CallTiming.Untimed)

@@ -108,7 +108,7 @@ internal sealed class LatencyRecorder
 
     /// <summary>
     /// Returns whether the peer has been idle for so long that a call may have to connect first. That ends with an
-    /// answer, or when a call times out although it had time to connect.
+    /// answer, or when such a call times out or its caller gives up.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool MayReconnect(TimeSpan now)
