@@ -3,7 +3,7 @@ using CretoAkka.Core.Circuits;
 namespace CretoAkka.Delivery.Tests;
 
 /// <summary>
-/// A node stalls again and again while it uses two nodes and two services. One node and one service hang meanwhile.
+/// A node stalls again and again while it uses two nodes and two services. One node and one service hang for a while.
 /// </summary>
 internal sealed class StallRun(VirtualNetwork network, Random random)
 {
@@ -41,10 +41,10 @@ internal sealed class StallRun(VirtualNetwork network, Random random)
             yield return $"{peer} is not cut off";
 
         HungNode.IsPaused = false;
-        WorkFor(seconds: 45, stalls: false);
-        network.Pass(Seconds(1));
+        WorkFor(seconds: 60, stalls: true);
         foreach (var peer in Hung.Where(peer => !IsClosed(peer)))
             yield return $"{peer} is still cut off";
+        network.Pass(Seconds(1));
         foreach (var peer in Healthy.Where(peer => _node.Circuits.GetStats(peer).Trips > 0))
             yield return $"{peer} was cut off";
         foreach (var peer in peers.Where(p => !p.Received.Messages.Cast<int>().SequenceEqual(Enumerable.Range(0, _sent))))

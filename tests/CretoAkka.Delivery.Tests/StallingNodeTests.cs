@@ -92,6 +92,39 @@ public sealed class StallingNodeTests : CallingNode
     }
 
     [Fact]
+    public void Calls_close_the_circuit_although_each_probe_spans_a_pause()
+    {
+        SpendExcuse();
+        A.Circuits.ForceOpen("b", Seconds(1));
+        Pass(2);
+        for (var i = 0; i < 2; i++)
+        {
+            var probe = Acquire();
+            Stall();
+            A.Circuits.Complete(probe, Outcome.Success);
+        }
+
+        Assert.Equal((CircuitState.Closed, 2, 1), (State, Counts.Successes, Counts.Neutral));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void A_session_closes_the_circuit_although_each_probe_spans_a_pause(int maxProbes)
+    {
+        Start($"creto.circuit-breaker.half-open-max-calls = {maxProbes}", roundTrip: 0.16);
+        for (var i = 0; i < 30; i++)
+        {
+            B.IsPaused = i < 15;
+            Send(i * 100, 100);
+            Stall();
+        }
+
+        Assert.Equal((CircuitState.Closed, 1), (State, Counts.Trips));
+        Assert.Equal(Enumerable.Range(0, 3000), Numbers);
+    }
+
+    [Fact]
     public void Every_pause_excuses_a_health_check()
     {
         SpendExcuse();

@@ -113,6 +113,8 @@ internal abstract class PermitSlot(SlotTable table)
     /// <summary>The table that sweeps this slot.</summary>
     protected SlotTable Table => table;
 
+    private bool IsProbeOrCheck => _admission.Counter is null || IsCheck;
+
     private TimeSpan FirstDeadline => NodeClock.SaturatingAdd(_startedAt, _timeout);
 
     /// <summary>
@@ -208,8 +210,8 @@ internal abstract class PermitSlot(SlotTable table)
     /// <summary>Reports the outcome to the gate, without switching to the activity of the call.</summary>
     public CompletionReply ReportBare(Outcome outcome, FailureCause cause, TimeSpan now)
     {
-        if (_pause != PauseEffect.None && TryDiscardAfterPause(outcome, now))
-            return CompletionReply.Stale;
+        if (_pause != PauseEffect.None && ReportAfterPause(outcome, now) is { } reply)
+            return reply;
         if (_samples is not { } samples)
             return Record(outcome, cause, isSlow: false);
         if (outcome == Outcome.Success)
@@ -238,7 +240,7 @@ internal abstract class PermitSlot(SlotTable table)
 
     /// <summary>
     /// Handles a pause of this process that has just ended. A running permit gets another full timeout. If the pause
-    /// excuses the peer, the permit is also reported to the gate as neutral.
+    /// excuses the peer, an ordinary call is also reported to the gate as neutral.
     /// </summary>
     /// <remarks>A permit gets only one new deadline, so that the caller does not wait forever.</remarks>
     public void OnPause(TimeSpan now, bool isDebugging)
@@ -246,16 +248,16 @@ internal abstract class PermitSlot(SlotTable table)
         var word = Volatile.Read(ref _word);
         if ((word & Running) == 0 || Interlocked.CompareExchange(ref _word, word | Locked, word) != word)
             return;
-        var isFirst = _pause == PauseEffect.None;
-        var isAlwaysExcused = isDebugging || IsCheck || _admission.Counter is null; // A probe has no counter.
-        if (_pause == PauseEffect.Excused || isAlwaysExcused || Gate.CallExcuse.TryExcuse(now))
-            Excuse(); // Before the deadline changes, because the gate finds a probe by its deadline.
-        else
-            _pause = PauseEffect.Extended;
-        if (isFirst)
+        if (_pause == PauseEffect.None)
         {
+            _pause = PauseEffect.Extended;
             (_seen, _seenSince) = (word, now);
             Volatile.Write(ref _deadline, NodeClock.SaturatingAdd(now, _timeout).Ticks);
+        }
+        if (_pause == PauseEffect.Extended && !IsProbeOrCheck && (isDebugging || Gate.CallExcuse.TryExcuse(now)))
+        {
+            _pause = PauseEffect.Excused;
+            Record(Outcome.Neutral, default, isSlow: false);
         }
         Volatile.Write(ref _word, word);
         Sweep(now);
@@ -304,23 +306,19 @@ internal abstract class PermitSlot(SlotTable table)
     {
     }
 
-    // A success does not count, because its latency includes the pause. But it shows that the peer answers.
+    // Returns null for a failure that counts as usual. A success shows that the peer answers, but its latency includes
+    // the pause. The success of a probe must count, or a node that keeps stalling could never close a circuit.
     [MethodImpl(MethodImplOptions.NoInlining)] // Keeps the common path short.
-    private bool TryDiscardAfterPause(Outcome outcome, TimeSpan now)
+    private CompletionReply? ReportAfterPause(Outcome outcome, TimeSpan now)
     {
-        if (outcome == Outcome.Success && !IsCheck)
-        {
+        var isSuccess = outcome == Outcome.Success;
+        if (isSuccess && !IsCheck)
             OnAnswer(now);
-            Excuse();
-        }
-        return _pause == PauseEffect.Excused;
-    }
-
-    private void Excuse()
-    {
-        if (_pause != PauseEffect.Excused)
-            Record(Outcome.Neutral, default, isSlow: false);
-        _pause = PauseEffect.Excused;
+        if (_pause == PauseEffect.Excused)
+            return CompletionReply.Stale;
+        if (IsProbeOrCheck)
+            return Record(isSuccess ? outcome : Outcome.Neutral, default, isSlow: false);
+        return isSuccess ? Record(Outcome.Neutral, default, isSlow: false) : null;
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -338,7 +336,7 @@ internal abstract class PermitSlot(SlotTable table)
         {
             Admission = _admission,
             StartedAt = _startedAt,
-            Deadline = new(_deadline),
+            Deadline = FirstDeadline,
             IsSlow = isSlow,
             IsUnanswered = IsUnanswered,
             Error = Error,
@@ -404,7 +402,7 @@ internal abstract class PermitSlot(SlotTable table)
     {
         None,
 
-        // The permit has got a new deadline. Its failure still counts.
+        // The permit has got a new deadline.
         Extended,
 
         // The permit has got a new deadline, and was reported as neutral.

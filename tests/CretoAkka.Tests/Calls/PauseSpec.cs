@@ -63,6 +63,7 @@ public class PauseSpec : CircuitTestKit
         Pass(TestSettings.OpenTimeout);
         Assert.True(Circuits.TryAcquire(Node2, out _));
         StandStill(TimeSpan.FromSeconds(2));
+        Pass(2 * TestSettings.RequestTimeout);
 
         var stats = Circuits.GetStats(Node2);
         Assert.Equal((CircuitState.HalfOpen, 0, 3L), (stats.State, stats.ProbesInFlight, stats.Failures));
