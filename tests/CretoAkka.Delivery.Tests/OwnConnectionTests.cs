@@ -67,12 +67,12 @@ public sealed class OwnConnectionTests : TwoNodes
 
     [Fact]
     [Trait("Decision", "D15")]
-    public void The_end_of_the_last_connection_gives_only_five_seconds_of_grace()
+    public void The_end_of_the_last_connection_gives_the_whole_grace_period()
     {
         Connect("ab");
         A.Circuits.Disconnect("b", _pipes[("a", "b")]);
         Send(0, 3000);
-        Run(5);
+        Run(120);
         Assert.Equal(3000, Stats.Queued);
 
         Run(0.3);

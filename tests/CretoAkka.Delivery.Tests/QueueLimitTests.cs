@@ -198,10 +198,11 @@ public sealed class QueueLimitTests : TwoNodes
 
     [Theory]
     [InlineData("", 2, 3000)]
-    [InlineData("", 6, 1000)]
+    [InlineData("", 6, 3000)]
+    [InlineData("creto.circuit-breaker.fallback.grace-period = 5s", 6, 1000)]
     [InlineData("creto.circuit-breaker.fallback.grace-period = 1m", 6, 3000)]
     [InlineData("creto.circuit-breaker.fallback.grace-period = 2m", 6, 3000)]
-    public void The_default_grace_ends_after_five_seconds_if_another_process_answers(string hocon, int away, int arriving)
+    public void The_grace_period_goes_on_if_another_process_answers(string hocon, int away, int arriving)
     {
         Start(hocon);
         CutUntilOpen();
@@ -568,17 +569,14 @@ public sealed class QueueLimitTests : TwoNodes
     }
 
     [Theory]
-    [InlineData("calls")]
     [InlineData("an operator")]
     [InlineData("an operator, after the session")]
     [InlineData("evidence")]
-    public void The_number_of_messages_is_limited_at_once_if_anything_else_has_opened_it(string opener)
+    public void The_number_of_messages_is_limited_at_once_if_no_failure_has_opened_the_circuit(string opener)
     {
         Start();
         if (opener.EndsWith("session", StringComparison.Ordinal))
             CutUntilOpen();
-        for (var i = 0; i < 5 && opener == "calls"; i++)
-            A.Circuits.RecordFailure("b");
         if (opener.StartsWith("an operator", StringComparison.Ordinal))
             A.Circuits.ForceOpen("b");
         if (opener == "evidence")

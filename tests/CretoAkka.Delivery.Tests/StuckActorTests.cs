@@ -123,10 +123,11 @@ public sealed class StuckActorTests : TwoNodes
     }
 
     [Fact]
-    public void The_successor_of_a_stuck_process_gets_no_flood_of_stale_messages()
+    public void The_successor_of_a_stuck_process_gets_the_whole_backlog()
     {
         StayStuck(20, statusEvery: 1, messagesPerSecond: 2000);
-        var sent = Stats.Ledger.Delivered;
+        var before = Stats.Ledger;
+        Assert.True(before.Pending > 1000);
 
         Network.Start("b").Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
         B.System.ActorOf(Props.Create(() => new Slow(_handler)), "slow");
@@ -134,7 +135,7 @@ public sealed class StuckActorTests : TwoNodes
         B.Circuits.Send("a", "status");
         Drain();
 
-        Assert.InRange(Stats.Ledger.Delivered - sent, 0, 1000);
+        Assert.Equal(before.Delivered + before.Pending, Stats.Ledger.Delivered);
     }
 
     [Theory]

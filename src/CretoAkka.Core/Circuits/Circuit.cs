@@ -128,6 +128,9 @@ public sealed record Circuit
     /// </summary>
     internal int DisputedProbes { get; private set; }
 
+    /// <summary>Whether the application's calls or reports keep the circuit from closing.</summary>
+    internal bool IsKeptOpenByApplication => OpenedBy == OutcomeSource.Calls || DisputedProbes > 0;
+
     // The exponent of the last open period. The trip that began it has already raised BackoffExponent for the next.
     private int LastExponent => Math.Max(0, BackoffExponent - 1);
 

@@ -35,7 +35,7 @@ internal abstract class LinkCircuit(LinkPolicy policy)
     /// closed. Only calls close a circuit that calls have opened. Such a call may be an Ask, and behind a backlog each
     /// probe would fail too. So would the work whose timeouts the application reports.
     /// </summary>
-    public bool SendsForCalls => Circuit is { OpenedBy: OutcomeSource.Calls } or { DisputedProbes: > 0 };
+    public bool SendsForCalls => Circuit.IsKeptOpenByApplication;
 
     /// <summary>Whether the application's messages wait. Pings and empty markers still leave.</summary>
     public bool HoldsMessages => Policy.HoldsWhileOpen && State == CircuitState.Open && !SendsForCalls;

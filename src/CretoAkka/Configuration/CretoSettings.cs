@@ -311,7 +311,7 @@ public sealed record FallbackSettings
 
     // As long as Akka.Remote keeps the messages for a silent peer by default.
     private static readonly TimeSpan DefaultGrace = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan GraceOfGoneProcess = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan GraceWithDrainRate = TimeSpan.FromSeconds(5);
     private static readonly long ProcessMemory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
     /// <summary>
@@ -321,8 +321,8 @@ public sealed record FallbackSettings
     public required int MaxQueueSize { get; init; }
 
     /// <summary>
-    /// How long a peer's queue may exceed <see cref="MaxQueueSize"/> after a failure of the session has opened the
-    /// peer's circuit. The default of 2 minutes ends after 5 s if the peer's process has gone. Key <c>grace-period</c>.
+    /// How long the queue of a peer with a session may exceed <see cref="MaxQueueSize"/> after failures have opened its
+    /// circuit. The default is 2 minutes, or 5 s with a drain rate. Key <c>grace-period</c>.
     /// </summary>
     public TimeSpan GracePeriod { get => GivenGrace ?? DefaultGrace; init => GivenGrace = value; }
 
@@ -419,11 +419,9 @@ public sealed record FallbackSettings
         : QueueBounds.None;
 
     /// <summary>
-    /// Returns the grace period. The default is short if the peer has restarted, because it should get no flood of
-    /// stale messages. It is also short with a drain rate, because calls would time out behind a long backlog.
+    /// The grace period. The default is short with a drain rate, because calls would time out behind a long backlog.
     /// </summary>
-    internal TimeSpan GraceFor(bool isProcessGone) =>
-        GivenGrace ?? (isProcessGone || DrainRate > 0 ? GraceOfGoneProcess : DefaultGrace);
+    internal TimeSpan EffectiveGrace => GivenGrace ?? (DrainRate > 0 ? GraceWithDrainRate : DefaultGrace);
 }
 
 /// <summary>

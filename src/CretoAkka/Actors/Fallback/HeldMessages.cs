@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using CretoAkka.Channels;
-using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
@@ -63,8 +62,6 @@ internal sealed class HeldMessages
     {
         _grace = new(_node.Settings.Fallback, now);
         _grace.OnFailure(addressee);
-        if (addressee.Circuit.LastFailure == FailureCause.Disconnected)
-            _grace.OnProcessGone();
     }
 
     /// <summary>Chooses the limits. Call it before the first message is held, and then periodically.</summary>

@@ -34,9 +34,6 @@ internal sealed record SessionStatus
     /// <summary>Whether the session is open, works over the direct link, and can carry the hops of detours.</summary>
     public bool IsDirect { get; init; }
 
-    /// <summary>Whether a detour to the peer is in use or being sought.</summary>
-    public bool IsDirectLinkSilent { get; init; }
-
     /// <summary>The member through which frames go to the peer, or null.</summary>
     public string? Carrier { get; init; }
 }

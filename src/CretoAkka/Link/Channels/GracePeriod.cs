@@ -9,9 +9,9 @@ namespace CretoAkka.Channels;
 
 /// <summary>Answers which limits apply now to the messages that wait during an outage. Not thread-safe.</summary>
 /// <remarks>
-/// Their bytes are limited after a short pause, and their number after the grace period. Only failures that a pause can
-/// cause give that time. A peer that is back is healthy before its circuit closes, so the messages that are queued from
-/// then on are spared: they get a new pause and a new grace period.
+/// Their bytes are limited after a short pause, and their number after the grace period. Only a peer with a session
+/// gets that time. A peer that is back is healthy before its circuit closes, so the messages that are queued from then
+/// on are spared: they get a new pause and a new grace period.
 /// </remarks>
 internal sealed class GracePeriod(FallbackSettings limits, TimeSpan began, TimeSpan length = default)
 {
@@ -20,7 +20,6 @@ internal sealed class GracePeriod(FallbackSettings limits, TimeSpan began, TimeS
     private static readonly TimeSpan AnswerPeriod = QueueBudget.ShortPause / 2;
 
     private TimeSpan _length = length;
-    private bool _isProcessGone;
 
     // The inbound session may meet the next process before the outbound session misses the previous one.
     private bool _hasNextProcessSpoken;
@@ -31,12 +30,11 @@ internal sealed class GracePeriod(FallbackSettings limits, TimeSpan began, TimeS
     public TimeSpan Began => began;
 
     /// <summary>When the grace period of the outage ends.</summary>
-    public TimeSpan Ends =>
-        began + (_isProcessGone ? Times.Min(_length, limits.GraceFor(isProcessGone: true)) : _length);
+    public TimeSpan Ends => began + _length;
 
     private TimeSpan PauseEnds => Times.Min(Ends, began + QueueBudget.ShortPause);
 
-    private TimeSpan FullLength => limits.GraceFor(isProcessGone: false);
+    private TimeSpan FullLength => limits.EffectiveGrace;
 
     /// <summary>Returns the limits of the messages that are not spared.</summary>
     public QueueBounds BoundsAt(TimeSpan now) => limits.BoundsOf(PauseEnds <= now, Ends <= now);
@@ -64,14 +62,13 @@ internal sealed class GracePeriod(FallbackSettings limits, TimeSpan began, TimeS
     /// <summary>Records the latest failure of a circuit. A later one never takes the grace back.</summary>
     public void OnFailure(CircuitGate gate)
     {
-        if (MayHavePaused(gate.Circuit, gate.Peer))
+        if (HasGrace(gate.Circuit, gate.Peer))
             _length = FullLength;
     }
 
     /// <summary>Records that the process for which the messages were queued has gone.</summary>
     public void OnProcessGone()
     {
-        _isProcessGone = true;
         if (!_hasNextProcessSpoken)
         {
             _return = null;
@@ -96,25 +93,19 @@ internal sealed class GracePeriod(FallbackSettings limits, TimeSpan began, TimeS
         _return = (sign, _return) switch
         {
             (SignOfLife.None, _) or (SignOfLife.AfterFailedSession, not null) => _return,
-            (SignOfLife.ThroughCarrier, { } back) when now < back.PauseEnds => new(back.Since, now, now),
+            (SignOfLife.WhileCallsFail, _) when limits.DrainRate > 0 || FullLength == TimeSpan.Zero => _return,
+            (SignOfLife.ThroughCarrier or SignOfLife.WhileCallsFail, { } back) when now < back.PauseEnds =>
+                new(back.Since, now, now),
             (not SignOfLife.NewProcess, { } back) when IsBack(now) => back with { LastSign = now },
             _ => new(Answers(now)?.Since ?? now, now, now),
         };
     }
 
-    // Calls may time out before the session notices the same pause. While the direct link is silent, every failed call
-    // counts: without detours, the session would have opened the circuit. With a drain rate, calls count only on a
-    // detour, because each probe to a peer that hangs would time out behind the larger backlog.
-    private bool MayHavePaused(Circuit circuit, Peer peer) => circuit switch
-    {
-        { OpenedBy: OutcomeSource.Session } => true,
-        { Mode: CircuitMode.Automatic } when peer.Session.IsDirectLinkSilent =>
-            limits.DrainRate == 0 || peer.Session.Carrier is not null,
-        { OpenedBy: OutcomeSource.Calls, LastFailure: var failure } =>
-            peer.HasSession && limits.DrainRate == 0 && failure is FailureCause.Timeout or FailureCause.Slow
-                or FailureCause.Unacknowledged or FailureCause.Stuck or FailureCause.Loss,
-        _ => false,
-    };
+    // With a drain rate, failed calls count only on a detour, because each probe to a peer that hangs would time out
+    // behind the larger backlog.
+    private bool HasGrace(Circuit circuit, Peer peer) => circuit.OpenedBy == OutcomeSource.Session
+        || (circuit.Mode == CircuitMode.Automatic && peer.HasSession
+            && (limits.DrainRate == 0 || peer.Session.Carrier is not null));
 
     private bool IsBack(TimeSpan now) => Times.Since(_return?.GraceBegan, now) < FullLength;
 
@@ -134,6 +125,9 @@ internal enum SignOfLife
     None,
     AfterFailedSession,
     ThroughCarrier,
+
+    /// <summary>The session has got an answer, and only the application's calls or reports fail.</summary>
+    WhileCallsFail,
 
     /// <summary>The peer was silent, or its target was stuck, and now goes on.</summary>
     AfterPause,

@@ -327,6 +327,7 @@ internal sealed class PeerChannel
             : wasSilent || hasGoneOn ? SignOfLife.AfterPause
             : isStuck ? SignOfLife.None
             : sender is DetourRef ? SignOfLife.ThroughCarrier
+            : _gate.Circuit.IsKeptOpenByApplication && _gate.Peer.Liveness.LastAckAt >= now ? SignOfLife.WhileCallsFail
             : _gate.Circuit.OpenedBy == OutcomeSource.Session ? SignOfLife.AfterFailedSession
             : SignOfLife.None;
         Queue.Grace?.OnHeard(sign, activity == PeerActivity.NewData, now);
