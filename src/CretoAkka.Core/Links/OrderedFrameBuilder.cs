@@ -485,10 +485,22 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         AcknowledgedBytes += bytes;
         if (stream.Class == MessageClass.Bulk && _delivered > delivered)
             Outbox.CountBulk(arrived: true, now);
-        if (stream.Deferral != deferral && stream.Deferral != Deferral.None)
-            Outbox.Transport.Deferred(stream.Deferral);
+        ReportDeferral(stream, before: deferral, now);
         Outbox.Withdraw(stream.WithdrawRevoked(), now);
         return segments > 0 || stream.CarriedBytes > carried;
+    }
+
+    private void ReportDeferral(OutboundStream<TItem> stream, Deferral before, TimeSpan now)
+    {
+        if (stream.Deferral == Deferral.None)
+            return;
+        var delay = stream.Deferral == Deferral.NoTarget ? Outbox.Circuit.Policy.MaxStopTime : TimeSpan.Zero;
+        if (stream.Deferral != before)
+            stream.ReportDeferralAt = now + delay;
+        if (!Times.IsDue(stream.ReportDeferralAt, now))
+            return;
+        stream.ReportDeferralAt = null;
+        Outbox.Transport.Deferred(stream.Deferral);
     }
 
     private void Settle(Segment<TItem> segment, DeliveryStatus status)

@@ -713,4 +713,10 @@ public sealed record LinkPolicy(SessionPolicy Session, QueuePolicy Bounds, TimeS
 {
     /// <summary>Whether messages wait while the circuit is open, instead of leaving at a limited rate.</summary>
     internal bool HoldsWhileOpen { get; init; }
+
+    /// <summary>
+    /// How long the peer may take to stop. A stopping peer defers messages as if it had no target, so a missing target
+    /// is reported only after this time.
+    /// </summary>
+    internal TimeSpan MaxStopTime { get; init; }
 }

@@ -76,7 +76,7 @@ internal enum Deferral
 {
     None = 0,
 
-    /// <summary>There is no actor at the target's path yet.</summary>
+    /// <summary>There is no actor at the target's path yet, or the receiver is stopping.</summary>
     NoTarget = 1,
 
     /// <summary>The receiver has no memory for the message now.</summary>

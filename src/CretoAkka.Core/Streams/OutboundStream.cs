@@ -66,6 +66,9 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     /// </summary>
     public Deferral Deferral { get; private set; }
 
+    /// <summary>When to report the <see cref="Deferral"/>, if it lasts. Null once it has been reported.</summary>
+    public TimeSpan? ReportDeferralAt { get; set; }
+
     /// <summary>Whether sending is paused to let the link drain for a round-trip measurement.</summary>
     public bool IsPaused { get; set; }
 

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Dispatch;
 using Akka.Dispatch.SysMsg;
+using Akka.Routing;
 using CretoAkka.Core.Streams;
 
 namespace CretoAkka.AkkaInternals;
@@ -29,6 +30,15 @@ internal sealed class LiveActor
     /// <summary>Returns whether a message waits for a local actor or for one of its descendants.</summary>
     public static bool HasMessages(IActorRef actor) =>
         actor is ActorRefWithCell local && (local.Underlying.HasMessages || local.Children.Any(HasMessages));
+
+    /// <summary>Returns whether a reference is a local actor, and not an Ask or another kind of reference.</summary>
+    public static bool HasMailbox(IActorRef actor) => actor is ActorRefWithCell;
+
+    /// <summary>Returns the local routees of a pool, or else the actor itself.</summary>
+    public static IEnumerable<IActorRef> RouteesOrSelf(IActorRef actor) =>
+        actor is ActorRefWithCell { Underlying.Props.RouterConfig: Pool } pool
+            ? pool.Children.Where(HasMailbox)
+            : [actor];
 
     /// <summary>Returns the descendants of a local actor for which a message waits.</summary>
     public static IEnumerable<IActorRef> WithMessages(IActorRef parent) =>

@@ -237,7 +237,8 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     {
         _isStopping = true;
         var circuits = _peers.Gates.Select(gate => gate.Peer.Actor);
-        Context.ActorOf(ShutdownFlush.Props(circuits, _peers.Router, begin, Sender));
+        var flush = ShutdownFlush.Props(circuits, _peers.Router, _node.Recipients, begin, Sender);
+        Context.ActorOf(flush.WithDispatcher(Context.Props.Dispatcher));
     }
 
     private void Announce(IsolationChanged changed)

@@ -213,9 +213,10 @@ internal sealed class PeerChannel
             case MemberReports.SendReport report:
                 _session?.Report(report);
                 break;
-            case ShutdownFlush.Begin:
+            case ShutdownFlush.Begin flush:
                 _session?.BeginShutdown();
-                (_shutdown ??= new(_gate, _node.Settings.Session.KeepAlive)).Begin(sender, _owner.Context);
+                _shutdown ??= new(_gate, _node.Settings.Session.KeepAlive);
+                _shutdown.Begin(flush, Queue.Messages.Ledger, sender, _owner.Context);
                 break;
             default:
                 OnHint(message, now);
@@ -281,7 +282,7 @@ internal sealed class PeerChannel
         // Replies to a client pass through the supervisor's mailbox, and are not in the queue yet.
         if (_shutdown is not { IsRunning: true } || _owner.AwaitsAddress)
             return;
-        if (Queue.Messages.Ledger is { Pending: not 0 } ledger)
+        if (Queue.Messages.Ledger is { Pending: not 0 } ledger && !_shutdown.IsPastBacklog(ledger.Ended, _gate.Now))
         {
             if (_shutdown.ShouldWait(ledger.Ended, _session, _gate.Now))
                 return;
@@ -474,6 +475,8 @@ internal sealed class PeerChannel
         var policy = new LinkPolicy(_policy, settings.Fallback.Bounds.Normal, settings.Session.ProbeInterval)
         {
             HoldsWhileOpen = settings.Fallback.HoldWhileOpen,
+            MaxStopTime = Times.Min(
+                2 * settings.Session.FlushTimeout, settings.Session.DeliveryTimeoutFor(_gate.Peer.Settings) / 2),
         };
         var rate = settings.Fallback.DrainRate;
         _pace = new(rate > 0 || hasSession ? rate : DefaultPlainDrainRate);

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Sessions;
 using CretoAkka.Sessions.Outbound;
@@ -17,6 +18,7 @@ internal sealed class ShutdownDrain(CircuitGate gate, TimeSpan keepAlive)
 
     private IActorRef? _asker;
     private ICancelable? _timer;
+    private (long Ended, TimeSpan Deadline)? _backlog;
     private TimeSpan _progressAt;
     private (long Ended, long Bytes, bool IsEstablished) _progress = (-1, 0, false);
 
@@ -38,13 +40,17 @@ internal sealed class ShutdownDrain(CircuitGate gate, TimeSpan keepAlive)
     /// <summary>
     /// Starts waking the circuit's actor periodically to check progress, until <see cref="Complete"/> is called.
     /// </summary>
-    public void Begin(IActorRef asker, IActorContext context)
+    public void Begin(ShutdownFlush.Begin request, PendingLedger ledger, IActorRef asker, IActorContext context)
     {
         _asker = asker;
+        _backlog = request.IsBacklogOnly ? (ledger.Ended + ledger.Pending, gate.Now + request.Timeout) : null;
         _timer?.Cancel();
         _timer = context.System.Scheduler.ScheduleTellRepeatedlyCancelable(
             CheckInterval, CheckInterval, context.Self, CheckDue.Instance, context.Self);
     }
+
+    /// <summary>Returns whether the shutdown may go on, and leave the pending messages to its later stages.</summary>
+    public bool IsPastBacklog(long ended, TimeSpan now) => ended >= _backlog?.Ended || now >= _backlog?.Deadline;
 
     /// <summary>Returns whether the pending messages are still worth waiting for.</summary>
     /// <param name="ended">

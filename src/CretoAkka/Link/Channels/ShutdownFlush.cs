@@ -3,39 +3,55 @@ using Akka.Event;
 using CretoAkka.Configuration;
 using CretoAkka.Payloads;
 using CretoAkka.Sessions;
+using CretoAkka.Sessions.Inbound;
 
 namespace CretoAkka.Channels;
 
 /// <summary>
-/// Delays the node's shutdown until every circuit has sent its queued messages or has given up on its peer. The flush
-/// runs in its own phase of Akka's <see cref="CoordinatedShutdown"/>.
+/// Delays the node's shutdown until it has sent its queued messages, and has handled those that it has acknowledged.
+/// The flush runs in its own phase of Akka's <see cref="CoordinatedShutdown"/>.
 /// </summary>
 /// <remarks>
-/// The flush has three stages. The circuits come first, because they may pass messages to the fallback router. The
-/// router then passes what it holds to the circuits of healthy peers, so the circuits flush once more.
+/// The flush has these stages:
+/// <list type="number">
+/// <item>The circuits send their backlog. The node still accepts messages, for peers that are stopping too.</item>
+/// <item>The node defers new messages, and each circuit finishes the frame that it is delivering.</item>
+/// <item>The receiving actors empty their mailboxes.</item>
+/// <item>The circuits send the answers. They may pass messages to the fallback router.</item>
+/// <item>The router passes what it holds to the circuits of healthy peers, which then flush once more.</item>
+/// </list>
 /// </remarks>
 internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
 {
-    private readonly Queue<IEnumerable<IActorRef>> _stages;
-    private readonly Begin _begin;
+    private readonly Queue<Action> _stages;
     private readonly IActorRef _asker;
     private int _awaited;
 
     /// <summary>Creates the actor, which begins the flush at once.</summary>
     /// <param name="circuits">The actors of all circuits. They are enumerated anew for each stage.</param>
     /// <param name="router">The fallback router.</param>
+    /// <param name="recipients">The actors that get messages from peers.</param>
     /// <param name="begin">The request to flush.</param>
     /// <param name="asker">Gets <see cref="Done"/> when the flush is complete, or its time is over.</param>
-    public static Props Props(IEnumerable<IActorRef> circuits, IActorRef router, Begin begin, IActorRef asker) =>
-        Akka.Actor.Props.Create(() => new ShutdownFlush(circuits, router, begin, asker));
+    public static Props Props(
+        IEnumerable<IActorRef> circuits, IActorRef router, Recipients recipients, Begin begin, IActorRef asker) =>
+        Akka.Actor.Props.Create(() => new ShutdownFlush(circuits, router, recipients, begin, asker));
 
     /// <summary>For <see cref="Props"/> only.</summary>
-    public ShutdownFlush(IEnumerable<IActorRef> circuits, IActorRef router, Begin begin, IActorRef asker)
+    public ShutdownFlush(
+        IEnumerable<IActorRef> circuits, IActorRef router, Recipients recipients, Begin begin, IActorRef asker)
     {
-        _stages = new([circuits, [router], circuits]);
-        _begin = begin;
+        _stages = new([
+            () => Request(circuits, new Begin(begin.Timeout / 2) { IsBacklogOnly = true }),
+            recipients.Close,
+            () => Request(circuits, new Identify(null)),
+            () => AwaitMailboxes(recipients),
+            () => Request(circuits, begin),
+            () => Request([router], begin),
+            () => Request(circuits, begin),
+        ]);
         _asker = asker;
-        Receive<Done>(_ =>
+        Receive<object>(answer => answer is Done or ActorIdentity, _ =>
         {
             _awaited--;
             Advance();
@@ -74,15 +90,24 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
     private void Advance()
     {
         while (_awaited == 0 && _stages.TryDequeue(out var stage))
-        {
-            foreach (var actor in stage)
-            {
-                _awaited++;
-                actor.Tell(_begin);
-            }
-        }
+            stage();
         if (_awaited == 0)
             End();
+    }
+
+    private void Request(IEnumerable<IActorRef> actors, object request)
+    {
+        foreach (var actor in actors)
+        {
+            _awaited++;
+            actor.Tell(request);
+        }
+    }
+
+    private void AwaitMailboxes(Recipients recipients)
+    {
+        _awaited++;
+        Context.ActorOf(MailboxFlush.Props(recipients.All).WithDispatcher(Context.Props.Dispatcher));
     }
 
     private void End()
@@ -93,7 +118,11 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
 
     /// <summary>The node is stopping: send queued messages now, and end those that cannot be sent.</summary>
     /// <param name="Timeout">How long the shutdown waits at most for the queued messages to be sent.</param>
-    internal sealed record Begin(TimeSpan Timeout) : ChannelProtocol.IChannelMessage;
+    internal sealed record Begin(TimeSpan Timeout) : ChannelProtocol.IChannelMessage
+    {
+        /// <summary>Whether to wait only for the messages so far, because a busy link may never become empty.</summary>
+        public bool IsBacklogOnly { get; init; }
+    }
 
     /// <summary>The flush is complete.</summary>
     internal sealed class Done : ILocalMessage, IDeadLetterSuppression

@@ -72,6 +72,9 @@ internal sealed record NodeContext(
     /// <summary>The order and the progress of the deliveries that target actors have to confirm.</summary>
     public DeliveryProgress Deliveries { get; } = new();
 
+    /// <summary>The local actors that get messages from peers.</summary>
+    public Recipients Recipients { get; } = new();
+
     /// <summary>The sessions that this node has opened.</summary>
     public OpenSessions OpenSessions { get; } = new();
 

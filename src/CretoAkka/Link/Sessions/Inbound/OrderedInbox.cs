@@ -11,8 +11,8 @@ namespace CretoAkka.Sessions.Inbound;
 
 /// <summary>
 /// Receives the frames of wire versions 4 and 5, and delivers the messages of each class in order. This inbox discards
-/// a message if an earlier message is missing, if the target actor does not exist yet, or if this node has no room.
-/// The sender still has the discarded message, and retransmits it.
+/// a message if an earlier message is missing, if the target actor does not exist yet, or if this node has no room or
+/// is stopping. The sender still has the discarded message, and retransmits it.
 /// </summary>
 /// <remarks>
 /// A bulk message can be delivered twice if the target is missing and frames overtake each other. That never happens on
@@ -142,7 +142,9 @@ internal sealed class OrderedInbox : Inbox
             var missingSince = _targetMissingSince is null || IsReply(payload, position) ? null : _targetMissingSince;
             if (missingSince is { } since)
                 arrival.Dispatcher.ReportMissing(frame.Target, since, until: arrival.Now + timeout);
-            var deferral = arrival.Now - missingSince < timeout ? Deferral.NoTarget
+            // A stopping node defers as if it had no target, because senders then let the replies to its Asks pass.
+            var isForNextProcess = _node.Recipients.IsClosed && !IsReply(payload, position);
+            var deferral = isForNextProcess || arrival.Now - missingSince < timeout ? Deferral.NoTarget
                 : _receiver.HasRoom(position.Class) ? Deliver(payload, position, arrival)
                 : Deferral.NoRoom;
             if (deferral == Deferral.None)

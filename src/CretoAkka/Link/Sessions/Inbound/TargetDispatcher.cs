@@ -68,7 +68,7 @@ internal sealed class TargetDispatcher(
             return TellOther(path, message, sender);
         message = AskFailures.Translate(message, target!, gate.Peer.Id);
         var told = delivery is { } number ? new CircuitProtocol.Delivery(gate.Peer.Id, message, number) : message;
-        target!.Tell(told, sender);
+        Tell(target!, told, sender);
         return Dispatched.ToTarget;
     }
 
@@ -121,8 +121,14 @@ internal sealed class TargetDispatcher(
     {
         if (targets.Resolve(path) is not { } recipient)
             return Dispatched.NoActor;
-        recipient.Tell(AskFailures.Translate(message, recipient, gate.Peer.Id), sender);
+        Tell(recipient, AskFailures.Translate(message, recipient, gate.Peer.Id), sender);
         return Dispatched.Elsewhere;
+    }
+
+    private void Tell(IActorRef recipient, object message, IActorRef sender)
+    {
+        node.Recipients.Add(recipient);
+        recipient.Tell(message, sender);
     }
 
     private void RefuseReply(object reply) =>
@@ -133,7 +139,7 @@ internal sealed class TargetDispatcher(
     {
         var recipient = gate.Peer.Channel.ReplyTargets?.ResolveRecipient(token) ?? ResolveUnderOtherName(token);
         if (recipient is not null)
-            recipient.Tell(AskFailures.Translate(message, recipient, gate.Peer.Id), sender);
+            Tell(recipient, AskFailures.Translate(message, recipient, gate.Peer.Id), sender);
         else if (gate.Peer.Channel.ReplyTargets is { HasOverflowed: true })
             node.MessageLog.ReplyDropped(gate.Peer.Id, message, DropReporter.RecipientForgotten, gate.Peer.Actor);
         else

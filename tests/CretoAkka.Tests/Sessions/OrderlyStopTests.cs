@@ -1,0 +1,148 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Dispatch;
+using Akka.Routing;
+using CretoAkka.Channels;
+
+namespace CretoAkka.Tests.Sessions;
+
+/// <summary>The node b stops with default settings, while its actor needs 10 ms for each number from a.</summary>
+[Trait("Decision", "D27")]
+public sealed class OrderlyStopTests : IDisposable
+{
+    private readonly VirtualNetwork _network = new() { Seed = 1 };
+    private readonly List<int> _handled = [];
+    private int _sent;
+
+    private VirtualNode A => _network.Nodes["a"];
+
+    private VirtualNode B => _network.Nodes["b"];
+
+    public void Dispose() => _network.Dispose();
+
+    [Theory]
+    [InlineData("target")]
+    [InlineData("path")]
+    [InlineData("pool")]
+    [InlineData("priority")]
+    [InlineData("asks")]
+    public void Two_processes_together_handle_and_answer_each_message_once(string kind)
+    {
+        Start(kind);
+        var worker = kind == "path" ? A.Circuits.GetActor("b", "/user/worker") : A.Circuits.GetActor("b");
+        Send(50, worker);
+
+        var flush = Stop(B);
+        _network.PassUntil(() => flush.Messages.Count > 0, Seconds(4.5), () => worker.Tell(_sent++, A.Replica));
+        Assert.Empty(A.Warnings.Concat(B.Warnings));
+        B.Kill();
+        StartReceiver(kind);
+        _network.PassUntil(() => A.Received.Messages.Count >= _sent, Seconds(30));
+
+        Assert.Equal(Enumerable.Range(0, _sent), _handled.Order());
+        Assert.Equal(_handled, A.Received.Messages.Cast<int>());
+    }
+
+    [Fact]
+    public void A_mailbox_that_outlasts_the_flush_is_named_and_the_sender_misses_no_actor()
+    {
+        Start("target");
+        Send(900, A.Circuits.GetActor("b"));
+
+        var flush = Stop(B);
+        _network.PassUntil(() => flush.Messages.Count > 0, Seconds(5.1), () => A.Circuits.Send("b", 0));
+
+        Assert.Contains("/user/worker", Assert.Single(B.Warnings), StringComparison.Ordinal);
+        Assert.Empty(A.Warnings);
+    }
+
+    [Fact]
+    public void A_peer_that_has_never_answered_leaves_time_for_the_mailboxes()
+    {
+        Start("target");
+        B.Circuits.AddPeer("absent", VirtualNode.AddressOf("absent"));
+        B.Circuits.Send("absent", 1);
+        Send(50, A.Circuits.GetActor("b"));
+
+        var flush = Stop(B);
+        _network.PassUntil(() => flush.Messages.Count > 0, Seconds(5.1), () => A.Circuits.Send("b", 0));
+
+        Assert.Equal(_handled.Count, A.Circuits.GetMessages("b").Ledger.Delivered);
+    }
+
+    [Fact]
+    public void Two_nodes_that_stop_together_get_each_others_backlog()
+    {
+        VirtualNode[] nodes = [_network.Start("a"), _network.Start("b")];
+        _network.Wire("a", "b").Latency = _network.Wire("b", "a").Latency = Seconds(0.15);
+        _network.Introduce();
+        _network.Pass(Seconds(3));
+        for (var i = 0; i < 1500; i++)
+            Array.ForEach(nodes, node => node.Circuits.Broadcast(new byte[1000]));
+
+        var flushes = Array.ConvertAll(nodes, Stop);
+        _network.PassUntil(() => flushes.All(flush => flush.Messages.Count > 0), Seconds(4));
+
+        Assert.All(nodes, node => Assert.Equal(1500, node.Received.Messages.Count));
+    }
+
+    private static RecordingRef Stop(VirtualNode node)
+    {
+        var answer = new RecordingRef(node.System);
+        node.Circuits.Supervisor.Tell(new ShutdownFlush.Begin(node.Circuits.Settings.Session.FlushTimeout), answer);
+        return answer;
+    }
+
+    private void Start(string kind)
+    {
+        _network.Start("a").System.ActorOf(Props.Create(() => new Echo()), "echo");
+        StartReceiver(kind);
+        A.Circuits.AddPeer("b", kind == "path" ? VirtualNode.AddressOf("b") : "akka.tcp://b@b:1/user/worker");
+        _network.Pass(Seconds(3));
+    }
+
+    private void StartReceiver(string kind)
+    {
+        var node = _network.Start("b", hocon: $"priority.mailbox-type = \"{typeof(NumbersLast).AssemblyQualifiedName}\"");
+        node.Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
+        var worker = Props.Create(() => new Worker(node, _handled, kind == "asks"));
+        node.System.ActorOf(
+            kind switch
+            {
+                "pool" => worker.WithRouter(new RoundRobinPool(2)),
+                "priority" => worker.WithMailbox("priority"),
+                _ => worker,
+            },
+            "worker");
+    }
+
+    private void Send(int count, IActorRef to)
+    {
+        for (var i = 0; i < count; i++)
+            to.Tell(_sent++, A.Replica);
+        _network.Pass(Seconds(0.05));
+    }
+
+    private sealed class Worker : ReceiveActor
+    {
+        public Worker(VirtualNode node, List<int> handled, bool asks) => ReceiveAsync<int>(async number =>
+        {
+            if (asks)
+                await node.Circuits.GetActor("a", "/user/echo").Ask<int>(number, Timeout.InfiniteTimeSpan);
+            else
+                await Task.Delay(Seconds(0.01), node.Time);
+            handled.Add(number);
+            Sender.Tell(number);
+        });
+    }
+
+    private sealed class Echo : UntypedActor
+    {
+        protected override void OnReceive(object message) => Sender.Tell(message);
+    }
+
+    public sealed class NumbersLast(Settings settings, Config config) : UnboundedStablePriorityMailbox(settings, config)
+    {
+        protected override int PriorityGenerator(object message) => message is int ? 1 : 0;
+    }
+}
