@@ -216,6 +216,13 @@ public static class CircuitProtocol
     public sealed record PeerRecovered(PeerId Peer) : IEvent;
 
     /// <summary>
+    /// Another process than before has answered the peer's session, whether or not the circuit has opened. The new
+    /// process does not get the messages that the old one had acknowledged, so send it the state that it needs.
+    /// </summary>
+    /// <param name="Peer">The peer that has restarted, or has moved to another node.</param>
+    public sealed record PeerRestarted(PeerId Peer) : IEvent;
+
+    /// <summary>
     /// The direct link to a member has failed, and its messages now travel through another member. Published again if
     /// that carrier is replaced. See <c>creto.session.detours</c>.
     /// </summary>

@@ -483,7 +483,7 @@ internal sealed class PeerChannel
         if (hasSession)
         {
             var probes = new ProbeReporter(
-                _gate, () => Queue.Grace?.OnProcessGone(), () => _latency.Tell(new LatencyActor.Begin(_gate.Peer.Id)));
+                _gate, OnPeerRestarted, () => _latency.Tell(new LatencyActor.Begin(_gate.Peer.Id)));
             _session = new(
                 _gate, _node, policy, transport, Queue.Messages, _pace, probes, Drops, _anomalies, () => _inbound);
         }
@@ -495,6 +495,12 @@ internal sealed class PeerChannel
         if (_owner.State != CircuitState.Closed)
             Enter(_owner.State, _gate.Circuit.Cause);
         ScheduleFlush();
+    }
+
+    private void OnPeerRestarted()
+    {
+        Queue.Grace?.OnProcessGone();
+        _node.Publish(new PeerRestarted(_gate.Peer.Id));
     }
 
     // The flush is handled when the application's turn in the mailbox ends, so the messages of that turn share frames.
