@@ -14,12 +14,15 @@ namespace CretoAkka.Peers;
 /// </remarks>
 internal sealed class InboundNames(PeerTable peers, NodeContext node)
 {
-    /// <summary>Returns the peer that has sent a message; null if the message has no valid name.</summary>
+    /// <summary>
+    /// Returns the peer that has sent a message. Returns null if the message has no valid name, or if this node is
+    /// still starting; the sender repeats its hello.
+    /// </summary>
     /// <param name="message">The message.</param>
     /// <param name="sender">The actor on the other node that sent the message.</param>
     public PeerId? Of(SessionProtocol.IInbound message, IActorRef? sender)
     {
-        if (!PeerId.IsValid(message.From))
+        if (!node.HasStarted || !PeerId.IsValid(message.From))
             return null;
         var address = sender?.Path.Address;
         var peer = node.Authentication.Authenticator is null && address is { Host: not null }
@@ -62,8 +65,11 @@ internal sealed class InboundNames(PeerTable peers, NodeContext node)
             return holder.Origin is { IsUnnamed: true };
         if (!hello.IsUnnamed || holder is { Origin: null, TakesMessages: false } || peers.IsAwaited(holder))
             return false;
-        if (holder.Address is { } path)
-            node.MessageLog.DuplicateNodeName(holder.Id, address, RemoteTransport.Parse(path).Address);
+        var known = holder.Address is { } path ? RemoteTransport.Parse(path).Address : null;
+        if (known == address)
+            return false; // Another thread is adding the peer, and the address book does not list it yet.
+        if (known is not null)
+            node.MessageLog.DuplicateNodeName(holder.Id, address, known);
         return true;
     }
 

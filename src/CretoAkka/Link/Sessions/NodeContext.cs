@@ -40,6 +40,13 @@ internal sealed record NodeContext(
     Action<object> Publish,
     MessageLog MessageLog)
 {
+    private volatile bool _hasStarted;
+
+    /// <summary>
+    /// Whether the node knows its members, its peers and their quarantines. Until then it hears no other node.
+    /// </summary>
+    public bool HasStarted { get => _hasStarted; set => _hasStarted = value; }
+
     /// <summary>The peers and the members.</summary>
     public required IPeerDirectory Peers { get; init; }
 
