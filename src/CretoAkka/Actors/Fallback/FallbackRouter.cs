@@ -162,13 +162,14 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
 
     // If all messages are substitutable and wait here, the peer gets none that it could confirm, and stays cut off.
     // But it may really hang, and the message would then be lost. So it gets only one, and none meant for another peer.
+    // A peer without a session has no pings, and needs one of its messages for each probe.
     private void SendProbe(CircuitGate gate)
     {
-        if (_probed.Contains(gate))
+        if (gate.Peer.HasSession && _probed.Contains(gate))
             return;
         _held.Expire(_clock.Now);
-        if (_held.Peek(isRelay: false)?.Item.Gate != gate || _peers.HasStandIn()
-            || !_held.TryDequeue(isRelay: false, _clock.Now, out var held))
+        var next = gate.Peer.HasSession ? _held.Peek(isRelay: false) : _held.For(gate).FirstOrDefault();
+        if (next?.Item.Gate != gate || _peers.HasStandIn() || !_held.TryRemove(next, _clock.Now, out var held))
             return;
         _probed.RemoveWhere(static other => other.IsRetired);
         _probed.Add(gate);
@@ -218,7 +219,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
             held.Sender.Tell(new Forwarded(addressee, best), held.Reference);
     }
 
-    /// <summary>Asks the router for one held message, whose confirmation could close a peer's circuit.</summary>
+    /// <summary>Asks the router for one held message, as a probe that could close a peer's circuit.</summary>
     internal sealed record ProbeMessageWanted(CircuitGate Gate) : ILocalMessage;
 
     /// <summary>Tells the router that a peer is healthy again.</summary>

@@ -13,10 +13,7 @@ namespace CretoAkka.Channels;
 /// circuit opens, the unsent ones are redirected as soon as another peer is healthy. Until then they keep their
 /// positions in the queue. Used only by the circuit's actor.
 /// </summary>
-/// <remarks>
-/// If all messages to a peer without a session are substitutable, none of them probes it. That peer needs a health
-/// check or reported successes to return. A stand-in gets a message at the path for which it was meant.
-/// </remarks>
+/// <remarks>A stand-in gets a message at the path for which it was meant.</remarks>
 internal sealed class SubstitutableMessages(CircuitGate gate, NodeContext node, OutboundQueue<Outgoing> queue)
 {
     private const int Slack = 16;
