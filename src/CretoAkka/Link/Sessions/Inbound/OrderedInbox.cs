@@ -166,9 +166,7 @@ internal sealed class OrderedInbox : Inbox
     {
         var (of, status, deferral) = (position.Class, DeliveryStatus.Delivered, Deferral.None);
         Payload? whole = payload;
-        if (arrival.Target is null && !IsReply(payload, position))
-            (whole, status) = (null, DeliveryStatus.NoTarget);
-        else if (position.Chunk is not null)
+        if (position.Chunk is not null)
             deferral = (_joiners[of.Index] ??= new(_node)).Add(payload, position, arrival, out whole, out status);
         if (deferral != Deferral.None)
             return deferral;

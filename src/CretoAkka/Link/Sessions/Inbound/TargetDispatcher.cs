@@ -44,7 +44,7 @@ internal sealed class TargetDispatcher(
     /// actor that sent the request.
     /// </summary>
     /// <param name="payload">The message.</param>
-    /// <param name="target">The actor that receives the message. May be null if the message is a reply.</param>
+    /// <param name="target">The target actor, or null if it does not exist.</param>
     /// <param name="delivery">
     /// The delivery number that the target must confirm. If null, the target gets the message without a <c>Delivery</c>
     /// wrapper.
@@ -66,9 +66,11 @@ internal sealed class TargetDispatcher(
         }
         if (path is not null)
             return TellOther(path, message, sender);
-        message = AskFailures.Translate(message, target!, gate.Peer.Id);
+        if (target is null)
+            return Dispatched.NoActor;
+        message = AskFailures.Translate(message, target, gate.Peer.Id);
         var told = delivery is { } number ? new CircuitProtocol.Delivery(gate.Peer.Id, message, number) : message;
-        Tell(target!, told, sender);
+        Tell(target, told, sender);
         return Dispatched.ToTarget;
     }
 
@@ -171,6 +173,6 @@ internal enum Dispatched
     /// <summary>This node cannot read the message, or the peer may not send it.</summary>
     Unreadable,
 
-    /// <summary>There is no actor at the path that the message names.</summary>
+    /// <summary>The actor that the message is meant for does not exist.</summary>
     NoActor,
 }
