@@ -183,7 +183,7 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
                 + " another assembly has it, RegisterMessage or creto.session.messages. Its log says more.",
             _ => $"{Peer} cannot read it: it needs the same type and the same serializer. Its log says more.",
         });
-        if (routed is { Route.AnswersAsk: true } or { Path: not null })
+        if (routed is not null && status != DeliveryStatus.Unconfirmed) // A target that got it may still answer.
             AskFailures.OnRefused(gate.Peer, message.Message, routed.Route, refusal.Reason);
     }
 

@@ -1,0 +1,21 @@
+using Akka.Actor;
+
+namespace CretoAkka.Delivery.Tests;
+
+public sealed class UnreadableAskTests : TwoNodes
+{
+    [Fact]
+    public async Task An_Ask_that_the_peer_cannot_read_fails_at_once_with_the_reason()
+    {
+        Start();
+        A.Circuits.RegisterMessage<Read<int>>();
+
+        var ask = A.Circuits.GetActor("b").Ask<string>(new Read<int>(1), Seconds(30));
+        Pass(0.1);
+
+        var refusal = await Assert.ThrowsAsync<MessageRefusedException>(() => ask);
+        Assert.Contains("b does not know", refusal.Message, StringComparison.Ordinal);
+    }
+
+    private sealed record Read<T>(T Key);
+}
