@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
@@ -41,6 +42,8 @@ internal static class MemberContract
         AkkaJsonAttributes.SkipIgnored(type);
         foreach (var member in type.Properties.Where(member => MayOmitDefaultArray(type, member)))
             member.ShouldSerialize ??= static (_, value) => !MemberTypes.IsDefaultArray(value!);
+        foreach (var member in type.Properties.Where(member => MayBeMissing(type, member)))
+            member.IsRequired = false;
         type.OnSerializing = MemberCheck.Of(type);
         type.OnDeserialized = construct + type.OnSerializing;
     }
@@ -68,6 +71,14 @@ internal static class MemberContract
 
     private static bool Sends(JsonPropertyInfo member, MemberInfo info) =>
         member.Get is not null && info.Equals(member.AttributeProvider);
+
+    // A peer may send null for a nullable parameter anyway, so an older version of the message may lack it. Akka's
+    // Address has no nullable annotations, but needs all its parts.
+    private static bool MayBeMissing(JsonTypeInfo type, JsonPropertyInfo member) =>
+        (member.AssociatedParameter?.IsNullable ?? member.IsGetNullable)
+        && !Has<RequiredMemberAttribute>(member)
+        && !Has<JsonRequiredAttribute>(member)
+        && type.Type != typeof(Akka.Actor.Address);
 
     private static bool IsComputed(JsonPropertyInfo member) => member is { Set: null, AssociatedParameter: null };
 
