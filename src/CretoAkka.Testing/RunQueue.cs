@@ -24,6 +24,8 @@ internal sealed class RunQueue(int seed, ForeignWakeUps wakeUps)
         akka.actor.internal-dispatcher.type = Dispatcher
         akka.loggers-dispatcher = {{InternalDispatcher}}
         akka.scheduler.implementation = "CretoAkka.Testing.SeededScheduler, CretoAkka.Testing"
+        # Remoting would block the test's thread at its start, waiting for actors that only that thread can run.
+        akka.actor.provider = local
         # Otherwise a pool thread would stop this listener while the queue runs.
         akka.log-dead-letters-during-shutdown = on
         """;

@@ -38,6 +38,19 @@ public sealed class SeededNetworkTests : IDisposable
     }
 
     [Fact]
+    public void Nodes_whose_settings_turn_remoting_on_use_the_virtual_network()
+    {
+        const string Remote = "akka { actor.provider = remote, remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 } }";
+        var (a, b) = (_network.Start("a", hocon: Remote), _network.Start("b", hocon: Remote));
+        _network.Introduce();
+
+        a.Circuits.Send("b", "vote");
+        _network.Pass(Ms(100));
+
+        Assert.Equal(["vote"], b.Received.Messages);
+    }
+
+    [Fact]
     public void A_heartbeat_keeps_its_exact_times_while_each_keeps_its_steps()
     {
         List<double> beats = [], steps = [];
