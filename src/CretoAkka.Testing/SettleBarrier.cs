@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
-using System.Runtime.CompilerServices;
 using Akka.Actor;
-using CretoAkka.Circuits;
+using CretoAkka.AkkaInternals;
 
 namespace CretoAkka.Testing;
 
@@ -9,54 +8,57 @@ namespace CretoAkka.Testing;
 /// Waits until all actors of a node have handled their pending messages, by sending each actor one more message and
 /// awaiting the answer.
 /// </summary>
-internal static class SettleBarrier
+internal sealed class SettleBarrier
 {
-    private const int TimeoutSeconds = 20;
-    private static readonly string[] Helpers =
-    [
-        "/user/creto/latency", "/user/creto/fallback", "/user/creto/remote", "/user/creto/primary",
-        "/user/creto/checks",
-    ];
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(20);
 
-    // Caches the references of the helper actors, because an actor selection by path takes several messages and a known
-    // reference takes only one.
-    private static readonly ConditionalWeakTable<PeerCircuits, ConcurrentDictionary<string, IActorRef>> Found = [];
+    private readonly ConcurrentDictionary<IActorRef, bool> _awaited = [];
+    private readonly TaskCompletionSource _settled = new();
+    private readonly IActorRef _supervisor;
+    private readonly RecordingRef _answers;
 
-    /// <summary>Sends a request to each circuit, to each helper actor, and to the given other actors.</summary>
-    /// <returns>An action that blocks until all have answered.</returns>
-    public static Action Ask(PeerCircuits circuits, IReadOnlyCollection<ICanTell> others)
+    private SettleBarrier(PeerCircuits circuits)
     {
-        var peers = circuits.PeerNames;
-        var left = new CountdownEvent(peers.Count + Helpers.Length + others.Count + 1);
-        var found = Found.GetOrCreateValue(circuits);
-        var answers = new RecordingRef(circuits.ActorSystem, answer =>
+        _supervisor = circuits.Supervisor;
+        _answers = new(circuits.ActorSystem, answer => OnAnswer((IActorRef)((ActorIdentity)answer).MessageId));
+    }
+
+    /// <summary>Sends a request to the supervisor, to each of its actors, and to the given other actors.</summary>
+    /// <returns>An action that blocks until all have answered or stopped.</returns>
+    public static Action Ask(PeerCircuits circuits, IEnumerable<IActorRef> others)
+    {
+        var barrier = new SettleBarrier(circuits);
+        barrier.Request([circuits.Supervisor, .. others]);
+        return barrier.Wait;
+    }
+
+    // All actors are awaited before the first of them can answer.
+    private void Request(IEnumerable<IActorRef> actors)
+    {
+        foreach (var actor in actors.Where(actor => _awaited.TryAdd(actor, true)).ToList())
+            actor.Tell(new Identify(actor), _answers);
+    }
+
+    // The supervisor's actors are asked after it has answered, because it may add peers and forward messages.
+    private void OnAnswer(IActorRef actor)
+    {
+        if (actor.Equals(_supervisor))
+            Request(LiveActor.Descendants(_supervisor).Select(child => child.Actor));
+        if (_awaited.TryRemove(actor, out _) && _awaited.IsEmpty)
+            _settled.TrySetResult();
+    }
+
+    // Akka answers for an actor that has stopped, but can lose a request that arrives at that very moment.
+    private void Wait()
+    {
+        for (var waited = TimeSpan.Zero; !_settled.Task.Wait(CheckInterval); waited += CheckInterval)
         {
-            if (answer is ActorIdentity { MessageId: string path, Subject: { } helper })
-                found[path] = helper;
-            left.Signal();
-        });
-        // Use GetTimeout, not GetStats. GetStats applies elapsed time, and so could itself make an open circuit
-        // half-open. That would hide from the test whether the circuit's own timer works.
-        foreach (var peer in peers)
-            circuits.Supervisor.Tell(new CircuitProtocol.GetTimeout(peer), answers);
-        // The supervisor may still have a message for a peer that it has not added yet. Wait for the supervisor too, so
-        // that the next round includes that peer.
-        circuits.Supervisor.Tell(new Identify(left), answers);
-        foreach (var path in Helpers)
-        {
-            ICanTell? helper = found.GetValueOrDefault(path);
-            (helper ?? circuits.ActorSystem.ActorSelection(path)).Tell(new Identify(path), answers);
+            foreach (var stopped in _awaited.Keys.Where(LiveActor.HasStopped))
+                OnAnswer(stopped);
+            CircuitAssertionException.ThrowUnless(
+                waited < Timeout,
+                FormattableString.Invariant($"{_awaited.Count} actors did not answer in {Timeout.TotalSeconds} s."));
         }
-        foreach (var other in others)
-            other.Tell(new Identify(left), answers);
-        return () =>
-        {
-            using (left)
-            {
-                CircuitAssertionException.ThrowUnless(
-                    left.Wait(TimeSpan.FromSeconds(TimeoutSeconds)),
-                    FormattableString.Invariant($"{left.CurrentCount} actors did not answer in {TimeoutSeconds} s."));
-            }
-        };
     }
 }

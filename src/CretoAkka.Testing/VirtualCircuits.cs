@@ -40,7 +40,7 @@ public sealed class VirtualCircuits
     private readonly VirtualTime _time;
     private readonly TestScheduler _scheduler;
     private readonly ProblemLog _problems;
-    private readonly List<ICanTell> _actors = [];
+    private readonly List<IActorRef> _actors = [];
 
     private VirtualCircuits(ActorSystem system, VirtualTime time)
     {

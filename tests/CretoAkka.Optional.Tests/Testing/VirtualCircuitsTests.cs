@@ -23,6 +23,20 @@ public sealed class VirtualCircuitsTests : CircuitsTest
     }
 
     [Fact]
+    public void Time_passes_after_the_actor_of_a_circuit_has_stopped()
+    {
+        for (var round = 0; round < 5; round++)
+        {
+            Virtual.Bring(Node2, CircuitState.Open);
+            Circuits.GetActor(Node2).Tell(PoisonPill.Instance);
+
+            Virtual.Pass(OpenTimeout);
+
+            Assert.Equal(CircuitState.HalfOpen, Circuits.GetState(Node2));
+        }
+    }
+
+    [Fact]
     public void An_open_period_passes_to_the_millisecond()
     {
         Virtual.Bring(Node2, CircuitState.Open);
