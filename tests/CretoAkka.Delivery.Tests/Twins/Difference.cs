@@ -39,15 +39,12 @@ internal static class Difference
     /// <summary>No program has keys.</summary>
     public const string ThirdNode = "With signing keys, a reply from a third node";
 
-    /// <summary>No program blocks a thread.</summary>
-    public const string Dispatcher = "Actors that block the default dispatcher";
-
     /// <summary>No program forms a cluster.</summary>
     public const string ClusterWatch = "In a cluster, a remote `Watch` that begins during a cut";
 
     public static IReadOnlyList<string> All { get; } =
     [
         DirectAsk, Restart, Watch, SenderPath, ForwardedReply, BlockedReply, SeveralPeers, MessageTypes, Hashing, ThirdNode,
-        Dispatcher, ClusterWatch,
+        ClusterWatch,
     ];
 }

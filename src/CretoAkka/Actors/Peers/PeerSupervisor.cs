@@ -88,7 +88,9 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     /// </remarks>
     public static IActorRef SpawnCircuit(CircuitGate gate, Handover handover, CircuitContext context, long number) =>
         ActorCreation.Create(
-            context.Supervisor, CircuitActor.Props(gate, handover, context), CircuitName.Of(gate.Peer.Id, number));
+            context.Supervisor,
+            CircuitActor.Props(gate, handover, context).BesideRemoting(context.Supervisor),
+            CircuitName.Of(gate.Peer.Id, number));
 
     /// <summary>Resumes a circuit's actor after an exception, because a restart would lose the actor's timer.</summary>
     protected override SupervisorStrategy SupervisorStrategy() => new ReportingStrategy(
