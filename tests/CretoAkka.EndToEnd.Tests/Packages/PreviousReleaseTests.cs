@@ -65,6 +65,26 @@ public sealed class PreviousReleaseTests(PackageFeed feed)
             answer => Assert.Equal("> votes got 1", answer));
     }
 
+    [HistoryFact]
+    public async Task A_node_of_1_4_0_keeps_the_messages_that_a_stopping_node_defers()
+    {
+        var (before, today) = await BuildBothAsync(
+            "f17b65f0", ["CretoAkka"], "tests/CretoAkka.EndToEnd.Tests/Packages/OrderlyStop.cs.in");
+        var port = $"{NodeFiles.FreePort()}";
+        await using var sender = RunningCommand.DotNet(Path.GetDirectoryName(before)!, before, "sender", "0", port);
+        List<string> handled = [];
+        for (var process = 0; process < 2; process++)
+        {
+            await using var receiver = RunningCommand.DotNet(Path.GetDirectoryName(today)!, today, "receiver", port);
+            await receiver.SaysAsync($"> {handled.Count + 300}");
+            await receiver.TypeAsync("stop");
+            await receiver.ExitAsync();
+            handled.AddRange(receiver.Output.Where(line => line.StartsWith("> ", StringComparison.Ordinal)));
+        }
+
+        Assert.Equal(Enumerable.Range(0, handled.Count).Select(number => $"> {number}"), handled);
+    }
+
     private static async Task<string[]> AnswersAsync(string sender, string receiver)
     {
         var port = $"{NodeFiles.FreePort()}";

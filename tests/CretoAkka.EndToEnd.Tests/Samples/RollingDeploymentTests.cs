@@ -13,6 +13,7 @@ public sealed class RollingDeploymentTests : IAsyncLifetime
 
     private static readonly int[] Members = [1, 2, 3];
 
+    private readonly TemporaryDirectory _folder = new();
     private readonly List<SampleProcess> _started = [];
     private readonly Dictionary<int, (SampleProcess Process, int Port)> _nodes = [];
 
@@ -22,6 +23,7 @@ public sealed class RollingDeploymentTests : IAsyncLifetime
     {
         foreach (var process in _started)
             await process.DisposeAsync();
+        _folder.Dispose();
     }
 
     [UnixFact]
@@ -35,6 +37,32 @@ public sealed class RollingDeploymentTests : IAsyncLifetime
 
     [UnixFact]
     public Task Killed_members_get_what_was_sent_meanwhile_with_downing() => DeployAsync(SigKill, downs: true);
+
+    [UnixFact]
+    public async Task An_orderly_rollout_under_load_loses_and_repeats_nothing()
+    {
+        var program = await BusyClusteredNode.BuildAsync(_folder);
+        foreach (var member in Members)
+            await StartAsync(member, downs: false, "Up", program);
+
+        foreach (var member in Members)
+        {
+            var (old, others) = (_nodes[member].Process, Members.Except([member]).ToArray());
+            old.Signal(SigTerm);
+            await old.ExitAsync();
+            await FreshNumberAsync(others[0], others[1], skip: 20 * BusyClusteredNode.GreetingsPerSecond);
+            await StartAsync(member, downs: false, "Up", program);
+
+            foreach (var (sender, witness) in others.Zip([others[1], others[0]]))
+            {
+                var latest = await FreshNumberAsync(sender, witness);
+                await _nodes[member].Process.ThatAsync(() => Numbers(sender, member)[^1] > latest, "catches up");
+                var numbers = Numbers(sender, member);
+                Assert.Equal(Enumerable.Range(Numbers(sender, old)[^1] + 1, numbers.Count), numbers);
+            }
+        }
+        AssertNoGapWithinAProcess();
+    }
 
     private async Task DeployAsync(int signal, bool downs)
     {
@@ -59,13 +87,18 @@ public sealed class RollingDeploymentTests : IAsyncLifetime
                 Assert.Equal(Enumerable.Range(numbers[0], numbers.Count), numbers);
             }
         }
-        // A sender's new process counts from 1 again, so only one step back is allowed.
+        AssertNoGapWithinAProcess();
+    }
+
+    // A sender's new process counts from 1 again, so only one step back is allowed.
+    private void AssertNoGapWithinAProcess()
+    {
         foreach (var numbers in _started.SelectMany(process => Members.Select(sender => Numbers(sender, process))))
             Assert.InRange(numbers.Zip(numbers.Skip(1)).Count(pair => pair.Second != pair.First + 1), 0, 1);
     }
 
     // Waits until the cluster has given the new process a status, and it and the others hear each other.
-    private async Task StartAsync(int member, bool downs, string status)
+    private async Task StartAsync(int member, bool downs, string status, string program = "ClusteredNode")
     {
         var port = NodeFiles.FreePort();
         var others = _nodes.Keys.Except([member]).ToList();
@@ -77,7 +110,8 @@ public sealed class RollingDeploymentTests : IAsyncLifetime
             }
             """;
         var process = SampleProcess.Start(
-            "ClusteredNode", "--node", $"node-{member}", "--port", $"{port}", "--seeds", string.Join(',', seeds), "--hocon", hocon);
+            program,
+            "--node", $"node-{member}", "--port", $"{port}", "--seeds", string.Join(',', seeds), "--hocon", hocon);
         _started.Add(process);
         _nodes[member] = (process, port);
         await process.ThatAsync(() => _started.Exists(leader => leader.HasSaid($":{port}] to [{status}]")), $"is {status}");
@@ -85,9 +119,9 @@ public sealed class RollingDeploymentTests : IAsyncLifetime
     }
 
     // Returns a number that was sent after this call. The very next one to arrive may have been on its way already.
-    private async Task<int> FreshNumberAsync(int sender, int receiver)
+    private async Task<int> FreshNumberAsync(int sender, int receiver, int skip = 1)
     {
-        var index = Numbers(sender, receiver).Count + 1;
+        var index = Numbers(sender, receiver).Count + skip;
         await _nodes[receiver].Process.ThatAsync(() => Numbers(sender, receiver).Count > index, $"hears node-{sender}");
         return Numbers(sender, receiver)[index];
     }

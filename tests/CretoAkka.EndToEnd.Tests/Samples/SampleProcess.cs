@@ -27,6 +27,7 @@ internal sealed class SampleProcess : IAsyncDisposable
     /// <summary>All that it has said, standard error too.</summary>
     public IReadOnlyCollection<string> Output => _output;
 
+    /// <summary>Starts a sample by its name, or a variant of one by the full path of its assembly.</summary>
     public static SampleProcess Start(string sample, params string[] arguments) =>
         Start(sample, environment: [], arguments);
 
@@ -40,7 +41,7 @@ internal sealed class SampleProcess : IAsyncDisposable
             // A host watches every folder below this one, which takes seconds in a crowded temporary folder.
             WorkingDirectory = Directory.CreateDirectory(Path.Combine(AppContext.BaseDirectory, "samples")).FullName,
         };
-        start.ArgumentList.Add(BuildOutput.Of($"samples/{sample}"));
+        start.ArgumentList.Add(Path.IsPathRooted(sample) ? sample : BuildOutput.Of($"samples/{sample}"));
         foreach (var argument in arguments)
             start.ArgumentList.Add(argument);
         foreach (var (name, value) in environment)
