@@ -47,7 +47,8 @@ internal sealed class StallRun(VirtualNetwork network, Random random)
         network.Pass(Seconds(1));
         foreach (var peer in Healthy.Where(peer => _node.Circuits.GetStats(peer).Trips > 0))
             yield return $"{peer} was cut off";
-        foreach (var peer in peers.Where(p => !p.Received.Messages.Cast<int>().SequenceEqual(Enumerable.Range(0, _sent))))
+        var sent = Enumerable.Range(0, _sent);
+        foreach (var peer in peers.Where(peer => !peer.Received.Messages.Cast<int>().SequenceEqual(sent)))
             yield return $"{peer.Name} has not got each message once";
     }
 

@@ -40,7 +40,8 @@ public sealed class SeededNetworkTests : IDisposable
     [Fact]
     public void Nodes_whose_settings_turn_remoting_on_use_the_virtual_network()
     {
-        const string Remote = "akka { actor.provider = remote, remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 } }";
+        const string Remote =
+            "akka { actor.provider = remote, remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 } }";
         var (a, b) = (_network.Start("a", hocon: Remote), _network.Start("b", hocon: Remote));
         _network.Introduce();
 

@@ -51,8 +51,8 @@ public sealed class SerilogSpec() : TestKit("""
         bulk.UpdateSettings(bulk.Settings.Default with { RequestTimeout = TimeSpan.FromSeconds(7) });
 
         var line = await _lines.NextAsync(
-            "Settings of all circuits changed: {Changes}. Peers that keep their own, from a file or from code: {Count}. "
-            + "Change those with UpdateSettings(peer, settings)");
+            "Settings of all circuits changed: {Changes}. Peers that keep their own, from a file or from code: "
+            + "{Count}. Change those with UpdateSettings(peer, settings)");
         Assert.Contains("CretoAkka.PeerCircuits.bulk", line.Source, StringComparison.Ordinal);
         Assert.Contains("request-timeout 10s -> 7s", line.Text, StringComparison.Ordinal);
     }

@@ -103,7 +103,8 @@ public sealed class OrderlyStopTests : IDisposable
 
     private void StartReceiver(string kind)
     {
-        var node = _network.Start("b", hocon: $"priority.mailbox-type = \"{typeof(NumbersLast).AssemblyQualifiedName}\"");
+        var node = _network.Start(
+            "b", hocon: $"priority.mailbox-type = \"{typeof(NumbersLast).AssemblyQualifiedName}\"");
         node.Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
         var worker = Props.Create(() => new Worker(node, _handled, kind == "asks"));
         node.System.ActorOf(
