@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Actor.Dsl;
 using Akka.Configuration;
 using Akka.Dispatch;
 using Akka.Routing;
@@ -12,6 +13,7 @@ public sealed class OrderlyStopTests : IDisposable
 {
     private readonly VirtualNetwork _network = new() { Seed = 1 };
     private readonly List<int> _handled = [];
+    private IActorRef? _worker;
     private int _sent;
 
     private VirtualNode A => _network.Nodes["a"];
@@ -41,6 +43,23 @@ public sealed class OrderlyStopTests : IDisposable
 
         Assert.Equal(Enumerable.Range(0, _sent), _handled.Order());
         Assert.Equal(_handled, A.Received.Messages.Cast<int>());
+    }
+
+    [Fact]
+    public void An_actor_that_gets_an_endless_stream_of_replies_handles_all_that_were_acknowledged()
+    {
+        Start("path");
+        IActorRef? subscriber = null;
+        A.System.ActorOf(actor => actor.ReceiveAny((_, context) => subscriber = context.Sender), "publisher");
+        B.Circuits.GetActor("a", "/user/publisher").Tell("subscribe", _worker);
+        _network.Pass(Seconds(0.1));
+        Send(50, subscriber!);
+
+        var flush = Stop(B);
+        _network.PassUntil(() => flush.Messages.Count > 0, Seconds(3), () => subscriber!.Tell(_sent++, A.Replica));
+
+        Assert.InRange(_handled.Count, 51, _sent);
+        Assert.Equal(_handled.Count, A.Circuits.GetMessages("b").Ledger.Delivered);
     }
 
     [Fact]
@@ -107,7 +126,7 @@ public sealed class OrderlyStopTests : IDisposable
             "b", hocon: $"priority.mailbox-type = \"{typeof(NumbersLast).AssemblyQualifiedName}\"");
         node.Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
         var worker = Props.Create(() => new Worker(node, _handled, kind == "asks"));
-        node.System.ActorOf(
+        _worker = node.System.ActorOf(
             kind switch
             {
                 "pool" => worker.WithRouter(new RoundRobinPool(2)),

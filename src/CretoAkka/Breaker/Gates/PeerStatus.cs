@@ -49,4 +49,7 @@ internal interface IReplyTargets
 
     /// <summary>Returns the recipient of a reply. Null if the recipient has ended or the token is unknown.</summary>
     IActorRef? ResolveRecipient(ulong token);
+
+    /// <summary>Returns whether a token stands for a known sender that is not an <c>Ask</c>.</summary>
+    bool IsActor(ulong token);
 }

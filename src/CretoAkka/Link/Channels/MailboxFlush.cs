@@ -47,7 +47,7 @@ internal sealed class MailboxFlush : ReceiveActor, IWithTimers
     protected override void PostStop()
     {
         if (_unfinished.Count > 0)
-            Context.GetLogger().Warning(
+            Logging.GetLogger(Context.System, typeof(MailboxFlush)).Warning(
                 "This node stops before {Count} of its actors have handled their messages, which may be lost: {Paths}. "
                 + "To wait longer, raise creto.session.flush-timeout",
                 _unfinished.Count,

@@ -15,8 +15,8 @@ namespace CretoAkka.Channels;
 /// The flush has these stages:
 /// <list type="number">
 /// <item>The circuits send their backlog. The node still accepts messages, for peers that are stopping too.</item>
-/// <item>The node defers new messages, and each circuit finishes the frame that it is delivering.</item>
-/// <item>The receiving actors empty their mailboxes.</item>
+/// <item>The node defers new messages except replies, and the receiving actors empty their mailboxes.</item>
+/// <item>The node defers replies to actors too, and the actors handle those that came meanwhile.</item>
 /// <item>The circuits send the answers. They may pass messages to the fallback router.</item>
 /// <item>The router passes what it holds to the circuits of healthy peers, which then flush once more.</item>
 /// </list>
@@ -43,9 +43,8 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
     {
         _stages = new([
             () => Request(circuits, new Begin(begin.Timeout / 2) { IsBacklogOnly = true }),
-            recipients.Close,
-            () => Request(circuits, new Identify(null)),
-            () => AwaitMailboxes(recipients),
+            .. DrainWith(Intake.Replies),
+            .. DrainWith(Intake.RepliesToAsks),
             () => Request(circuits, begin),
             () => Request([router], begin),
             () => Request(circuits, begin),
@@ -59,6 +58,13 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
         Receive<TimeOver>(_ => End());
         Timers.StartSingleTimer(TimeOver.Instance, TimeOver.Instance, begin.Timeout);
         Advance();
+
+        Action[] DrainWith(Intake intake) =>
+        [
+            () => recipients.Intake = intake,
+            () => Request(circuits, new Identify(null)), // Each circuit finishes the frame that it is delivering.
+            () => AwaitMailboxes(recipients),
+        ];
     }
 
     /// <inheritdoc/>

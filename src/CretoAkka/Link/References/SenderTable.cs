@@ -82,6 +82,13 @@ internal sealed class SenderTable : IReplyTargets
         }
     }
 
+    /// <inheritdoc/>
+    public bool IsActor(ulong token)
+    {
+        lock (_lock)
+            return _byToken.GetValueOrDefault(token) is { IsAsk: false };
+    }
+
     /// <summary>Removes a sender that has ended.</summary>
     public void Remove(IActorRef sender)
     {

@@ -143,7 +143,7 @@ internal sealed class OrderedInbox : Inbox
             if (missingSince is { } since)
                 arrival.Dispatcher.ReportMissing(frame.Target, since, until: arrival.Now + timeout);
             // A stopping node defers as if it had no target, because senders then let the replies to its Asks pass.
-            var isForNextProcess = _node.Recipients.IsClosed && !IsReply(payload, position);
+            var isForNextProcess = !IsAccepted(payload, position, arrival.Dispatcher);
             var deferral = isForNextProcess || arrival.Now - missingSince < timeout ? Deferral.NoTarget
                 : _receiver.HasRoom(position.Class) ? Deliver(payload, position, arrival)
                 : Deferral.NoRoom;
@@ -154,6 +154,14 @@ internal sealed class OrderedInbox : Inbox
             return;
         }
     }
+
+    private bool IsAccepted(in Payload payload, StreamPosition position, TargetDispatcher dispatcher) =>
+        _node.Recipients.Intake switch
+        {
+            Intake.All => true,
+            Intake.Replies => IsReply(payload, position),
+            _ => IsReply(payload, position) && !dispatcher.IsReplyToActor(payload),
+        };
 
     // A reply needs no target actor. Only the first chunk of a message shows whether the message is a reply, so the
     // joiner remembers that for the later chunks.

@@ -9,10 +9,10 @@ internal sealed class Recipients
 {
     // The references are weak, so an actor that has stopped needs no death watch to be forgotten.
     private readonly ConditionalWeakTable<IActorRef, object?> _actors = [];
-    private volatile bool _isClosed;
+    private volatile Intake _intake;
 
-    /// <summary>Whether only replies are delivered. The peers keep all other messages for the next process.</summary>
-    public bool IsClosed => _isClosed;
+    /// <summary>Which messages this node accepts. The peers keep the others for its next process.</summary>
+    public Intake Intake { get => _intake; set => _intake = value; }
 
     /// <summary>The recipients so far. A pool stands for its routees, whose mailboxes hold its messages.</summary>
     public IEnumerable<IActorRef> All => _actors.SelectMany(entry => LiveActor.RouteesOrSelf(entry.Key)).Distinct();
@@ -22,6 +22,14 @@ internal sealed class Recipients
         if (LiveActor.HasMailbox(actor) && !_actors.TryGetValue(actor, out _)) // The lookup takes no lock.
             _actors.TryAdd(actor, null);
     }
+}
 
-    public void Close() => _isClosed = true;
+/// <summary>The messages that a node accepts. A node that stops goes through these values in order.</summary>
+internal enum Intake
+{
+    All,
+    Replies,
+
+    /// <summary>Only the replies that enter no mailbox. A handler may be awaiting such a reply.</summary>
+    RepliesToAsks,
 }

@@ -39,6 +39,10 @@ internal sealed class TargetDispatcher(
             gate.Peer.Session = gate.Peer.Session with { MissingTarget = new(path, since + stuck, until) };
     }
 
+    /// <summary>Returns whether a message is a reply to an actor of this node, and not to an <c>Ask</c>.</summary>
+    public bool IsReplyToActor(in Payload payload) =>
+        gate.Peer.Channel.ReplyTargets?.IsActor(_inbound.Open(payload).To) == true;
+
     /// <summary>
     /// Deserializes a message and delivers it to the target, or to the actor whose path it names. A reply goes to the
     /// actor that sent the request.
