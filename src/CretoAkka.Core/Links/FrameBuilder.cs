@@ -37,6 +37,9 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
     /// <summary>The state of the target actor's mailbox, as the peer last reported it.</summary>
     public virtual MailboxState Mailbox => MailboxState.Normal;
 
+    /// <summary>Whether the peer defers messages, because it has no target or is stopping.</summary>
+    public virtual bool LacksTarget => false;
+
     /// <summary>Whether the window has room for all waiting messages.</summary>
     public abstract bool HasRoomForAll { get; }
 

@@ -60,6 +60,8 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     public override MailboxState Mailbox => _picker.Mailbox;
 
+    public override bool LacksTarget => Array.Exists(_streams, static stream => stream.Deferral == Deferral.NoTarget);
+
     public override bool KeepsOrder => true;
 
     public override int Outstanding => Queue.InFlight;

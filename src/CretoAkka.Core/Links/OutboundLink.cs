@@ -110,6 +110,9 @@ public sealed class OutboundLink<TItem, TPermit>
     /// <summary>Whether the peer reports that its target actor has stopped processing its mailbox.</summary>
     internal bool IsTargetStuck => _session?.Mailbox == MailboxState.Stuck;
 
+    /// <inheritdoc cref="FrameBuilder{TItem}.LacksTarget"/>
+    internal bool LacksTarget => _session is { LacksTarget: true };
+
     /// <summary>
     /// Whether the link needs a message whose confirmation could close the circuit, and has none in its queue.
     /// </summary>

@@ -105,6 +105,21 @@ public sealed class OrderlyStopTests : IDisposable
         Assert.All(nodes, node => Assert.Equal(1500, node.Received.Messages.Count));
     }
 
+    [Fact]
+    public void Two_nodes_that_stop_together_do_not_wait_for_each_other_to_accept_new_messages()
+    {
+        VirtualNode[] nodes = [_network.Start("a"), _network.Start("b")];
+        _network.Introduce();
+        _network.Pass(Seconds(3), Broadcast);
+
+        var flushes = Array.ConvertAll(nodes, Stop);
+        _network.Pass(Seconds(0.5), Broadcast);
+
+        Assert.All(flushes, flush => Assert.Single(flush.Messages));
+
+        void Broadcast() => Array.ForEach(nodes, node => node.Circuits.Broadcast(0));
+    }
+
     private static RecordingRef Stop(VirtualNode node)
     {
         var answer = new RecordingRef(node.System);

@@ -60,6 +60,9 @@ internal sealed class ShutdownDrain(CircuitGate gate, TimeSpan keepAlive)
     /// <param name="now">The current time.</param>
     public bool ShouldWait(long ended, OutboundSession? session, TimeSpan now)
     {
+        // The backlog has waited for a target that starts late. A peer that defers later messages is stopping too.
+        if (_backlog is null && session is { LacksTarget: true })
+            return false;
         var progress = (ended, session?.AcknowledgedBytes ?? 0, session?.IsEstablished ?? false);
         if (progress != _progress)
             (_progress, _progressAt) = (progress, now);

@@ -90,6 +90,9 @@ internal sealed class OutboundSession : IChannelSender
     /// <inheritdoc/>
     public bool IsTargetStuck => _link.IsTargetStuck;
 
+    /// <inheritdoc cref="OutboundLink{TItem, TPermit}.LacksTarget"/>
+    public bool LacksTarget => _link.LacksTarget;
+
     /// <inheritdoc cref="OutboundLink{TItem, TPermit}.NeedsProbeMessage"/>
     public bool NeedsProbeMessage => _link.NeedsProbeMessage;
 
