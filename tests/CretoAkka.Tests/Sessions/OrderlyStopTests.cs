@@ -113,11 +113,44 @@ public sealed class OrderlyStopTests : IDisposable
         _network.Pass(Seconds(3), Broadcast);
 
         var flushes = Array.ConvertAll(nodes, Stop);
-        _network.Pass(Seconds(0.5), Broadcast);
+        _network.Pass(Seconds(1), Broadcast);
 
         Assert.All(flushes, flush => Assert.Single(flush.Messages));
 
         void Broadcast() => Array.ForEach(nodes, node => node.Circuits.Broadcast(0));
+    }
+
+    [Fact]
+    public void The_backlog_waits_for_a_peer_whose_target_starts_in_the_second_half_of_the_flush()
+    {
+        _network.Start("a").Circuits.AddPeer("b", "akka.tcp://b@b:1/user/echo");
+        Send(500, A.Circuits.GetActor("b"));
+        var flush = Stop(A);
+        _network.Pass(Seconds(1.5));
+        _network.Start("b");
+        _network.Pass(Seconds(1.5));
+
+        B.System.ActorOf(Props.Create(() => new Echo()), "echo");
+        _network.PassUntil(() => flush.Messages.Count > 0, Seconds(3));
+
+        Assert.Equal(500, A.Circuits.GetMessages("b").Ledger.Delivered);
+    }
+
+    [Fact]
+    public async Task Large_replies_reach_the_Asks_of_a_peer_that_defers_other_messages()
+    {
+        Start("target");
+        A.System.Stop(A.Replica);
+        B.System.ActorOf(Props.Create(() => new Store(B)), "store");
+        var store = A.Circuits.GetActor("b", "/user/store");
+        var asks = Enumerable.Range(0, 20).Select(i => store.Ask<byte[]>(i, Seconds(30))).ToList();
+        _network.Pass(Seconds(0.05));
+
+        var flush = Stop(B);
+        _network.PassUntil(() => flush.Messages.Count > 0, Seconds(5));
+
+        Assert.Equal(20, B.Circuits.GetMessages("a").Ledger.Delivered);
+        Assert.All(await Task.WhenAll(asks), reply => Assert.Equal(Store.Bytes, reply.Length));
     }
 
     private static RecordingRef Stop(VirtualNode node)
@@ -168,6 +201,19 @@ public sealed class OrderlyStopTests : IDisposable
                 await Task.Delay(Seconds(0.01), node.Time);
             handled.Add(number);
             Sender.Tell(number);
+        });
+    }
+
+    private sealed class Store : ReceiveActor
+    {
+        public const int Bytes = 100_000;
+
+        public Store(VirtualNode node) => ReceiveAsync<int>(async number =>
+        {
+            if (number == 0)
+                await Task.Delay(Seconds(0.3), node.Time);
+            node.Circuits.Send("a", "served");
+            Sender.Tell(new byte[Bytes]);
         });
     }
 

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
@@ -18,24 +19,13 @@ internal sealed class ShutdownDrain(CircuitGate gate, TimeSpan keepAlive)
 
     private IActorRef? _asker;
     private ICancelable? _timer;
-    private (long Ended, TimeSpan Deadline)? _backlog;
+    private long _backlogEnd; // The number of messages that were accepted before the shutdown.
+    private TimeSpan? _backlogDeadline;
     private TimeSpan _progressAt;
     private (long Ended, long Bytes, bool IsEstablished) _progress = (-1, 0, false);
 
     /// <summary>Whether the shutdown is waiting for this channel.</summary>
     public bool IsRunning => _asker is not null;
-
-    // How long the shutdown waits without progress. The circuit of a silent peer usually opens sooner, which also ends
-    // the wait. This limit does not use the circuit's adaptive timeout, which is still long for a new peer and would
-    // delay the shutdown.
-    private TimeSpan MaxSilence
-    {
-        get
-        {
-            var (usual, slow) = (keepAlive * 2, gate.Latency.Stats.P99 * 2);
-            return slow > usual ? slow : usual;
-        }
-    }
 
     /// <summary>
     /// Starts waking the circuit's actor periodically to check progress, until <see cref="Complete"/> is called.
@@ -43,14 +33,17 @@ internal sealed class ShutdownDrain(CircuitGate gate, TimeSpan keepAlive)
     public void Begin(ShutdownFlush.Begin request, PendingLedger ledger, IActorRef asker, IActorContext context)
     {
         _asker = asker;
-        _backlog = request.IsBacklogOnly ? (ledger.Ended + ledger.Pending, gate.Now + request.Timeout) : null;
+        _backlogDeadline = request.IsBacklogOnly ? gate.Now + request.Timeout : null;
+        if (request.IsBacklogOnly)
+            _backlogEnd = ledger.Ended + ledger.Pending;
         _timer?.Cancel();
         _timer = context.System.Scheduler.ScheduleTellRepeatedlyCancelable(
             CheckInterval, CheckInterval, context.Self, CheckDue.Instance, context.Self);
     }
 
     /// <summary>Returns whether the shutdown may go on, and leave the pending messages to its later stages.</summary>
-    public bool IsPastBacklog(long ended, TimeSpan now) => ended >= _backlog?.Ended || now >= _backlog?.Deadline;
+    public bool IsPastBacklog(long ended, TimeSpan now) =>
+        _backlogDeadline is { } deadline && (ended >= _backlogEnd || now >= deadline);
 
     /// <summary>Returns whether the pending messages are still worth waiting for.</summary>
     /// <param name="ended">
@@ -60,13 +53,10 @@ internal sealed class ShutdownDrain(CircuitGate gate, TimeSpan keepAlive)
     /// <param name="now">The current time.</param>
     public bool ShouldWait(long ended, OutboundSession? session, TimeSpan now)
     {
-        // The backlog has waited for a target that starts late. A peer that defers later messages is stopping too.
-        if (_backlog is null && session is { LacksTarget: true })
-            return false;
         var progress = (ended, session?.AcknowledgedBytes ?? 0, session?.IsEstablished ?? false);
         if (progress != _progress)
             (_progress, _progressAt) = (progress, now);
-        var isAwaited = session is { IsEstablished: false } || now - _progressAt < MaxSilence;
+        var isAwaited = session is { IsEstablished: false } || now - _progressAt < MaxSilence(ended, session);
         var isReached = gate.Circuit.State == CircuitState.Closed
             || (gate.Circuit.Mode == CircuitMode.Automatic && session is { IsTargetStuck: true });
         return isReached && isAwaited;
@@ -80,6 +70,13 @@ internal sealed class ShutdownDrain(CircuitGate gate, TimeSpan keepAlive)
         _asker = null;
         _timer = null;
     }
+
+    // How long the shutdown waits without progress. The circuit of a silent peer usually opens sooner, which also ends
+    // the wait. This limit does not use the circuit's adaptive timeout, which is still long for a new peer. A peer that
+    // defers only what came after the backlog is probably stopping too, and takes nothing but replies.
+    private TimeSpan MaxSilence(long ended, OutboundSession? session) => Times.Max(
+        session is { LacksTarget: true } && ended >= _backlogEnd ? keepAlive / 4 : keepAlive * 2,
+        gate.Latency.Stats.P99 * 2);
 
     private sealed class CheckDue : ChannelProtocol.IChannelMessage
     {
