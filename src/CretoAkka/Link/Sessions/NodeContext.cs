@@ -80,7 +80,7 @@ internal sealed record NodeContext(
     public DeliveryProgress Deliveries { get; } = new();
 
     /// <summary>The local actors that get messages from peers.</summary>
-    public Recipients Recipients { get; } = new();
+    public required Recipients Recipients { get; init; }
 
     /// <summary>The sessions that this node has opened.</summary>
     public OpenSessions OpenSessions { get; } = new();

@@ -5,10 +5,13 @@ using CretoAkka.AkkaInternals;
 namespace CretoAkka.Sessions.Inbound;
 
 /// <summary>The local actors that get messages from peers. A node that stops lets them finish. Thread-safe.</summary>
-internal sealed class Recipients
+internal sealed class Recipients(ActorSystem system)
 {
+    // All instances of a system share their actors, because an actor may receive through one and send through another.
+    private static readonly ConditionalWeakTable<ActorSystem, ConditionalWeakTable<IActorRef, object?>> BySystem = [];
+
     // The references are weak, so an actor that has stopped needs no death watch to be forgotten.
-    private readonly ConditionalWeakTable<IActorRef, object?> _actors = [];
+    private readonly ConditionalWeakTable<IActorRef, object?> _actors = BySystem.GetValue(system, static _ => []);
     private volatile Intake _intake;
 
     /// <summary>Which messages this node accepts. The peers keep the others for its next process.</summary>
