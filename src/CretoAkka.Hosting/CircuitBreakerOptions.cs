@@ -32,8 +32,8 @@ public sealed class FallbackOptions
     public int? MaxQueueSize { get; set; }
 
     /// <summary>
-    /// How long <see cref="MaxQueueSize"/> is not enforced after session failures have opened a circuit, so that a
-    /// short pause loses no messages: 0 to 1 day, default 2 minutes. Key <c>grace-period</c>.
+    /// How long <see cref="MaxQueueSize"/> is not enforced for a failed peer with a session, so that a pause or a
+    /// restart loses no messages: 0 to 1 day, default 2 minutes. Key <c>grace-period</c>.
     /// </summary>
     public TimeSpan? GracePeriod { get; set; }
 

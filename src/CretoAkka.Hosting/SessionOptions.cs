@@ -39,7 +39,7 @@ public sealed class SessionOptions
     public SessionAcknowledgement? Ack { get; set; }
 
     /// <summary>
-    /// How long a stopping node waits for its queued messages to be sent: 0 (no wait) to 1 day, default 5 s. Key
+    /// How long a stopping node waits for its queues and mailboxes to empty: 0 (no wait) to 1 day, default 5 s. Key
     /// <c>flush-timeout</c>.
     /// </summary>
     public TimeSpan? FlushTimeout { get; set; }

@@ -240,7 +240,7 @@ public sealed record SessionSettings
     public required bool AcknowledgeProcessed { get; init; }
 
     /// <summary>
-    /// How long a stopping node waits for its queued messages to be sent. With zero, it does not wait. Key
+    /// How long a stopping node waits for its queues and mailboxes to empty. With zero, it does not wait. Key
     /// <c>flush-timeout</c>.
     /// </summary>
     public TimeSpan FlushTimeout { get; init; } = TimeSpan.FromSeconds(5);
