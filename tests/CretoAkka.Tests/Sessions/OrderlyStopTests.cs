@@ -160,6 +160,13 @@ public sealed class OrderlyStopTests : IDisposable
         return answer;
     }
 
+    private static Task WorkInVirtualTime(VirtualNode node, double seconds)
+    {
+        var done = new TaskCompletionSource();
+        node.Time.CreateTimer(_ => done.SetResult(), null, Seconds(seconds), Timeout.InfiniteTimeSpan);
+        return done.Task;
+    }
+
     private void Start(string kind)
     {
         _network.Start("a").System.ActorOf(Props.Create(() => new Echo()), "echo");
@@ -198,7 +205,7 @@ public sealed class OrderlyStopTests : IDisposable
             if (asks)
                 await node.Circuits.GetActor("a", "/user/echo").Ask<int>(number, Timeout.InfiniteTimeSpan);
             else
-                await Task.Delay(Seconds(0.01), node.Time);
+                await WorkInVirtualTime(node, seconds: 0.01);
             handled.Add(number);
             Sender.Tell(number);
         });
@@ -211,7 +218,7 @@ public sealed class OrderlyStopTests : IDisposable
         public Store(VirtualNode node) => ReceiveAsync<int>(async number =>
         {
             if (number == 0)
-                await Task.Delay(Seconds(0.3), node.Time);
+                await WorkInVirtualTime(node, seconds: 0.3);
             node.Circuits.Send("a", "served");
             Sender.Tell(new byte[Bytes]);
         });
