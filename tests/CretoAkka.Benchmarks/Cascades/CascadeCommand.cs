@@ -18,6 +18,11 @@ internal static class CascadeCommand
     // Long enough to fill Polly's window of outcomes.
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(35);
 
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(20);
+
+    // Long enough for a probe that hangs, and the open period that follows it.
+    private static readonly TimeSpan Aftermath = Dependency.Timeout + Dependency.OpenPeriod + TimeSpan.FromSeconds(6);
+
     public static async Task<int> Run(string[] args)
     {
         var outages = args is [] ? DefaultOutages
@@ -68,13 +73,28 @@ internal static class CascadeCommand
             new ProcessStartInfo("dotnet", [program, CascadeService.Command, JsonSerializer.Serialize(plan)])
             {
                 UseShellExecute = false,
+                RedirectStandardInput = true,
                 RedirectStandardOutput = true,
             })!;
+        await SendRequests(process.StandardInput, until: plan.Outage.End + Aftermath);
         var output = await process.StandardOutput.ReadToEndAsync();
         await process.WaitForExitAsync();
         return process.ExitCode == 0
             ? JsonSerializer.Deserialize<CascadeResult>(output)!
             : throw new InvalidOperationException($"The service {plan.Breaker} ended with status {process.ExitCode}.");
+    }
+
+    // Each line is the arrival time of one request for each dependency. A late tick does not lower the rate.
+    private static async Task SendRequests(StreamWriter service, TimeSpan until)
+    {
+        using var timer = new PeriodicTimer(Interval);
+        for (var due = Outage.Now; due < until; due += Interval)
+        {
+            while (Outage.Now < due)
+                await timer.WaitForNextTickAsync();
+            await service.WriteLineAsync(due.ToString("c", CultureInfo.InvariantCulture));
+        }
+        service.Close();
     }
 
     private static void Print(List<CascadeResult> results)

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using Akka.Actor;
 using CretoAkka.Configuration;
@@ -5,8 +6,8 @@ using CretoAkka.Configuration;
 namespace CretoAkka.Benchmarks.Cascades;
 
 /// <summary>
-/// A service that handles its requests on the thread pool, and calls one of two dependencies for each. The requests
-/// come from the main thread, so they keep coming while the pool is starved.
+/// A service that handles its requests on the thread pool, and calls one of two dependencies for each. The main
+/// thread reads the requests from standard input, so they keep coming while the pool is starved.
 /// </summary>
 internal sealed class CascadeService(CascadePlan plan, ActorSystem system)
 {
@@ -15,14 +16,10 @@ internal sealed class CascadeService(CascadePlan plan, ActorSystem system)
     // With fewer threads, a short delay is enough for blocking callers to starve the pool, even without an outage.
     private const int MinThreads = 32;
 
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(1);
 
     // How long the service runs under its full load before the outage.
     private static readonly TimeSpan FullLoad = TimeSpan.FromSeconds(20);
-
-    // Long enough for a probe that hangs, and the open period that follows it.
-    private static readonly TimeSpan Aftermath = Dependency.Timeout + Dependency.OpenPeriod + TimeSpan.FromSeconds(5);
 
     private readonly List<Request> _healthy = [];
     private readonly List<Request> _failing = [];
@@ -44,18 +41,20 @@ internal sealed class CascadeService(CascadePlan plan, ActorSystem system)
     {
         var healthy = Dependency.Connect(plan.Healthy, plan.Breaker, system);
         var failing = Dependency.Connect(plan.Failing, plan.Breaker, system);
-        for (; Outage.Now < plan.Outage.Start - FullLoad; Thread.Sleep(Interval))
-            Task.WaitAll(healthy(), failing()); // These calls cannot pile up while the code is compiled.
-        for (var due = Outage.Now; due < plan.Outage.End + Aftermath; due += Interval)
+        while (Console.ReadLine() is { } line)
         {
-            if (due - Outage.Now is { Ticks: > 0 } wait)
-                Thread.Sleep(wait);
-            _healthy.Add(Accept(healthy, due));
-            _failing.Add(Accept(failing, due));
-            if (due >= plan.Outage.Start)
+            var arrival = TimeSpan.Parse(line, CultureInfo.InvariantCulture);
+            if (arrival >= plan.Outage.Start - FullLoad)
+            {
+                _healthy.Add(Accept(healthy, arrival));
+                _failing.Add(Accept(failing, arrival));
+            }
+            else
+                Task.WaitAll(healthy(), failing()); // These calls cannot pile up while the code is compiled.
+            if (arrival >= plan.Outage.Start)
                 _maxThreads = Math.Max(_maxThreads, ThreadPool.ThreadCount);
         }
-        Thread.Sleep(Deadline);
+        _failing.RemoveAll(request => Outage.Now - request.Arrival < Deadline); // These may still be served.
         if (_healthy.Exists(request => request.Arrival < plan.Outage.Start - Deadline && !request.IsServed))
             throw new InvalidOperationException("Requests failed before the outage. Use a machine that is not busy.");
     }
