@@ -13,6 +13,9 @@ internal sealed class MarkerPermits<TPermit>(LinkCircuit<TPermit> circuit)
     private readonly Dictionary<long, TPermit> _permits = [];
     private TimeSpan _notBefore;
 
+    // The oldest unanswered probe of this half-open period that a local pause has voided.
+    private long? _excused;
+
     // Whether the next marker must be sent at once, because there is a new connection.
     private bool _isUrgent;
 
@@ -68,6 +71,7 @@ internal sealed class MarkerPermits<TPermit>(LinkCircuit<TPermit> circuit)
     public void StartGeneration()
     {
         _permits.Clear();
+        _excused = null;
         _notBefore = TimeSpan.Zero;
         _reportedCheck = null;
     }
@@ -144,14 +148,8 @@ internal sealed class MarkerPermits<TPermit>(LinkCircuit<TPermit> circuit)
     /// </summary>
     public void FailByLoss(TimeSpan now)
     {
-        if (Gate.TryAdmit(now, circuit.Timeout, out var permit))
+        if (TryGetAnyPermit(now, out var permit))
             Gate.FailByLoss(permit, null, now);
-        else if (_permits.Count > 0)
-        {
-            var (number, marked) = _permits.First();
-            _permits.Remove(number);
-            Gate.FailByLoss(marked, null, now);
-        }
     }
 
     /// <summary>
@@ -162,5 +160,31 @@ internal sealed class MarkerPermits<TPermit>(LinkCircuit<TPermit> circuit)
         foreach (var (_, permit) in _permits)
             Gate.Ignore(permit, now);
         _permits.Clear();
+        _excused = null;
     }
+
+    /// <summary>Voids the markers in flight because this process was paused.</summary>
+    public void Excuse(TimeSpan now)
+    {
+        var oldest = _excused ?? _permits.Keys.Min(static number => (long?)number);
+        Void(now);
+        _excused = circuit.State == CircuitState.HalfOpen ? oldest : null;
+    }
+
+    /// <summary>Reports a success if an acknowledgement covers a probe that a pause has voided.</summary>
+    /// <returns>Whether a success was reported.</returns>
+    public bool SucceedExcused(long answered, TimeSpan now)
+    {
+        if (_excused is not { } excused || answered < excused)
+            return false;
+        _excused = null;
+        if (!TryGetAnyPermit(now, out var permit))
+            return false;
+        Gate.Succeed(permit, latency: null, now);
+        return true;
+    }
+
+    private bool TryGetAnyPermit(TimeSpan now, [MaybeNullWhen(false)] out TPermit permit) =>
+        Gate.TryAdmit(now, circuit.Timeout, out permit)
+        || (_permits.Count > 0 && _permits.Remove(_permits.Keys.First(), out permit));
 }

@@ -223,26 +223,20 @@ public sealed class OutboundLink<TItem, TPermit>
 
     /// <summary>
     /// Cancels the deadlines of all unanswered pings and markers if this process was paused, because it could not have
-    /// seen a timely answer. A closed circuit does so only once until the peer answers again. The probes of a half-open
-    /// circuit get new deadlines instead. Call this method before you handle an answer.
+    /// seen a timely answer. A closed circuit does so only once until the peer answers again. In a half-open circuit the
+    /// answers still count, or a node that keeps stalling could never close it. Call this method before you handle an
+    /// answer.
     /// </summary>
     /// <param name="now">The current monotonic time.</param>
     public void VoidAfterPause(TimeSpan now)
     {
         if (_wakeAt is not { } due || now - due <= MaxWakeUpDelay || now - due <= _circuit.MarkerInterval * 2)
             return;
-        if (_circuit.State == CircuitState.HalfOpen)
-        {
-            // The answers to probes must count, or a node that keeps stalling could never close the circuit.
-            _pings.RenewDeadlines(now);
-            _session?.Markers.Log.Postpone(now + _circuit.Timeout, maxWait: TimeSpan.MaxValue);
-        }
-        else if (!_circuit.IsClosed || NextDeadline is null || _circuit.Gate.IsDebugging || _excuse.TryExcuse(now))
-        {
-            VoidProbes(now);
-            _session?.Markers.Log.Void();
-            _pings.PingAt(now);
-        }
+        if (_circuit.IsClosed && NextDeadline is not null && !_circuit.Gate.IsDebugging && !_excuse.TryExcuse(now))
+            return;
+        _pings.Excuse(now);
+        _markers.Excuse(now);
+        _session?.Markers.Log.Void();
     }
 
     /// <summary>Applies an acknowledgement. Call it only while <see cref="IsEstablished"/> is true.</summary>
@@ -275,6 +269,8 @@ public sealed class OutboundLink<TItem, TPermit>
                     _excuse.OnAnswer();
                 foreach (var marker in markers)
                     Settle(marker, now);
+                if (!IsTargetStuck && _markers.SucceedExcused(acknowledgement.Marker, now))
+                    OnSuccess();
                 // A probe may wait behind the target's backlog for longer than the circuit stays half-open.
                 if (_circuit is { IsClosed: false, Target.HasConfirmed: true }
                     && _markers.SucceedThrough(acknowledgement.WaitingMarker, now))
@@ -447,6 +443,7 @@ public sealed class OutboundLink<TItem, TPermit>
             _markers.AllowAtOnce();
             _lastEarlyPing = _hasUsedDetour ? _pings.LastPing : 0;
         }
+        ping = _pings.ReadmitIfExcused(ping, now);
         _pings.Settle(ping, _restarts.IsDistrusted, IsTargetStuck, now);
         if (ping.IsProbe && _markers.LacksPermit)
             ProbeAgain();

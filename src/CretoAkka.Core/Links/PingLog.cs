@@ -53,14 +53,6 @@ internal sealed class PingLog<TPermit>
         ? Array.Empty<Ping<TPermit>>()
         : EndWhere(static ping => ping.Deadline is not null);
 
-    /// <summary>Moves the deadlines, so that no ping times out before a given time.</summary>
-    public void Postpone(TimeSpan until)
-    {
-        foreach (var (number, ping) in _pings.Where(p => p.Value.Deadline < until).ToList())
-            _pings[number] = ping with { Deadline = until };
-        Recount();
-    }
-
     /// <summary>Removes all pings.</summary>
     public void Clear()
     {

@@ -52,6 +52,17 @@ public sealed class SeedTests(ITestOutputHelper output)
         Assert.Null(Simulator.Run(settings, Misled(settings)).Violation);
     }
 
+    [Theory]
+    [InlineData(202701020084)]
+    [InlineData(202701020085)]
+    [InlineData(202701020095)]
+    public void A_node_that_freezes_while_it_probes_keeps_no_permit_past_its_deadline(ulong seed)
+    {
+        var settings = SeedSettings.Of(seed, replicas: 4, RunMode.Safety);
+
+        Assert.Null(Simulator.Run(settings, Simulator.ScheduleOf(settings)).Violation);
+    }
+
     // Each message of these runs may take 5 s. They miss the bound if the delays also reorder the frames.
     [Theory]
     [InlineData(1389)]
