@@ -66,14 +66,14 @@ internal static class KeyValueEndpoints
     }
 
     /// <summary>Reads the body. Returns null if it exceeds the size limit for values.</summary>
-    private static async Task<ReadOnlyMemory<byte>?> ReadAsync(HttpContext context)
+    private static async Task<byte[]?> ReadAsync(HttpContext context)
     {
         if (context.Request.ContentLength > KeyValueLimits.Value)
             return null;
         var buffer = new byte[KeyValueLimits.Value + 1];
         var length = await context.Request.Body.ReadAtLeastAsync(
             buffer, buffer.Length, throwOnEndOfStream: false, context.RequestAborted);
-        return length > KeyValueLimits.Value ? null : buffer.AsMemory(0, length);
+        return length > KeyValueLimits.Value ? null : buffer[..length];
     }
 
     private static Task SayAsync(HttpContext context, int status, string sentence)

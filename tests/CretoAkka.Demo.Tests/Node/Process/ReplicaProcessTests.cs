@@ -1,7 +1,10 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Net;
 using System.Text;
 using System.Text.Json;
+using CretoAkka.Pbft.Messages;
+using CretoAkka.Replicas.Signing;
 
 namespace CretoAkka.Node.Tests.Process;
 
@@ -189,6 +192,27 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
         await WriteAsync(320); // A replica without data votes again after two windows of 128.
         await ServesAsync("node-3");
         Assert.Equal("1", await GetAsync("node-3", "before"));
+    }
+
+    [Fact]
+    public async Task A_streamed_request_is_answered_unless_it_is_too_long()
+    {
+        await _group.StartAsync();
+        await ServesAsync("node-1");
+        using var keys = new FileKeys(new KeyDirectory(_group.KeysDirectory), ClientNames.Outside, _group.Names);
+        var client = ClientNames.Of(ClientNames.Outside).First();
+        var signed = SignedMessage.Sign(new Request(client, 1, default), keys.SignerOf(client)).Encoded.Span.ToArray();
+
+        Assert.Equal(HttpStatusCode.Forbidden, await StreamAsync([.. signed, .. new byte[MessageLimits.Frame]]));
+        await Await.ThatAsync(async () => await StreamAsync(signed) == HttpStatusCode.OK, "it is answered", Patience);
+
+        async Task<HttpStatusCode> StreamAsync(byte[] body)
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(_group.UrlOf("node-1"), "/requests"));
+            (request.Content, request.Headers.TransferEncodingChunked) = (new ByteArrayContent(body), true);
+            using var answer = await _http.SendAsync(request);
+            return answer.StatusCode;
+        }
     }
 
     private async Task ChangeViewAsync(IReadOnlyList<string> running)

@@ -146,6 +146,20 @@ public sealed class ControlTests
     }
 
     [Theory]
+    [InlineData(1024, HttpStatusCode.OK, CircuitState.Open)]
+    [InlineData(1025, HttpStatusCode.RequestEntityTooLarge, CircuitState.Closed)]
+    public async Task A_streamed_body_has_the_same_limit(int bytes, HttpStatusCode status, CircuitState state)
+    {
+        await using var host = await DashboardHost.WithControlAsync();
+        host.Circuits.AddPeer("node-2");
+        host.Http.DefaultRequestHeaders.TransferEncodingChunked = true;
+
+        using var answer = await host.ActAsync("node-2", "force-open", body: "{\"seconds\": 600}".PadLeft(bytes));
+
+        Assert.Equal((status, state), (answer.StatusCode, host.Circuits.GetState("node-2")));
+    }
+
+    [Theory]
     [InlineData("<script>alert(1)</script>")]
     [InlineData("a/b")]
     [InlineData("a%2Fb")]
