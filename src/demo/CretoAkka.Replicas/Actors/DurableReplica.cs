@@ -36,7 +36,7 @@ internal sealed class DurableReplica : IDisposable
     /// <param name="onFailure">Called when the store can no longer be written or read.</param>
     /// <param name="onRecovered">Called when the replica resumes voting.</param>
     /// <param name="whyLost">One sentence that explains why earlier votes were lost, or null if none were.</param>
-    /// <exception cref="DiskException">The store cannot be used.</exception>
+    /// <exception cref="DiskException">The store cannot be used, or was written with other members or keys.</exception>
     public static DurableReplica Open(
         DiskOpening opening, ReplicaGroup group, ReplicaSettings settings, ISigner signer, IVerifier verifier,
         Action<Exception> onFailure, Action onRecovered, out string? whyLost)
@@ -78,8 +78,20 @@ internal sealed class DurableReplica : IDisposable
             Mode = life.HasLostItsVotes ? ReplicaMode.Recovering : ReplicaMode.Voting,
             Incarnation = Random.Shared.NextInt64(1, long.MaxValue),
         };
-        var replica = Replica.Restore(_group, settings, _signer, _verifier, new KeyValueStore(), life.Records);
-        return new(replica, life) { OnFailure = _onFailure, OnRecovered = _onRecovered };
+        try
+        {
+            var replica = Replica.Restore(_group, settings, _signer, _verifier, new KeyValueStore(), life.Records);
+            return new(replica, life) { OnFailure = _onFailure, OnRecovered = _onRecovered };
+        }
+        catch (InvalidDataException e)
+        {
+            // Every record has matched its checksum, so the disk is not at fault.
+            _disk.Dispose();
+            throw new DiskException(
+                $"the store {_disk.Path} is intact, but its votes do not match these members and keys. Put back the "
+                + "earlier replica.members and .pub files, and start again; nothing was changed.",
+                e);
+        }
     }
 }
 

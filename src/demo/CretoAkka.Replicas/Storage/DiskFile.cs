@@ -73,10 +73,14 @@ internal static class DiskFile
     public static void PrepareForWrites(SqliteConnection connection)
     {
         Run(connection, "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL;");
-        if (Ask(connection, DiskTables.IsOfFirstRelease) is 1L)
+        if (IsOfFirstRelease(connection))
             Run(connection, $"BEGIN; {DiskTables.PutCheckpointsInParts} COMMIT;");
         KeepLogOnClose(connection, false);
     }
+
+    /// <summary>Returns whether the store still has the first release's schema.</summary>
+    public static bool IsOfFirstRelease(SqliteConnection connection) =>
+        Ask(connection, DiskTables.IsOfFirstRelease) is 1L;
 
     /// <summary>Returns the store's format version if it is newer than this program's, otherwise null.</summary>
     public static long? LaterVersion(SqliteConnection connection) =>

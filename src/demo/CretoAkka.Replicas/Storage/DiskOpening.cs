@@ -88,7 +88,6 @@ internal sealed class DiskOpening(string path, DiskOwner owner, VoteMark mark, T
             {
                 var (found, madeForLoss) = DiskFile.ReadOwner(connection);
                 Refuse(found);
-                DiskFile.PrepareForWrites(connection);
                 return new ReplicaDisk(connection, madeForLoss);
             }
         }
@@ -128,7 +127,7 @@ internal sealed class DiskOpening(string path, DiskOwner owner, VoteMark mark, T
         if (!found.PublicKey.AsSpan().SequenceEqual(owner.PublicKey))
             throw new DiskException(
                 $"the store {path} belongs to another key of {owner.Replica}; expected the key that it was created "
-                + "with, or another data directory.");
+                + "with, or another data directory. Put back the earlier .key and .pub files; nothing was changed.");
     }
 
     // Create the store before the marker, so that a crash in between leaves an empty store of a replica that has not

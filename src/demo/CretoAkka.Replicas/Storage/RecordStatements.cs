@@ -10,7 +10,7 @@ internal sealed class RecordStatements : IDisposable
 {
     private readonly SqliteCommand _write;
     private readonly SqliteCommand _drop;
-    private readonly SqliteCommand _all;
+    private readonly SqliteConnection _connection;
     private readonly CheckpointStatements _checkpoint;
 
     public RecordStatements(SqliteConnection connection)
@@ -28,7 +28,7 @@ internal sealed class RecordStatements : IDisposable
                 OR (kind IN ({(int)RecordKind.Accepted}, {(int)RecordKind.Prepared}) AND place <= $place)
                 """),
             "$place");
-        _all = Make(connection, "SELECT kind, place, content, digest FROM stored_record");
+        _connection = connection;
         _checkpoint = new(connection);
     }
 
@@ -45,7 +45,9 @@ internal sealed class RecordStatements : IDisposable
     /// <summary>Reads every record with its stored digest.</summary>
     public IEnumerable<(DurableRecord Record, byte[] Digest)> All()
     {
-        using var rows = _all.ExecuteReader();
+        var table = DiskFile.IsOfFirstRelease(_connection) ? "record" : "stored_record";
+        using var all = Make(_connection, $"SELECT kind, place, content, digest FROM {table}");
+        using var rows = all.ExecuteReader();
         while (rows.Read())
         {
             var kind = (RecordKind)rows.GetByte(0);
@@ -83,7 +85,6 @@ internal sealed class RecordStatements : IDisposable
     {
         _write.Dispose();
         _drop.Dispose();
-        _all.Dispose();
         _checkpoint.Dispose();
     }
 }

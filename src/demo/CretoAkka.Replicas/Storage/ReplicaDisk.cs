@@ -21,14 +21,19 @@ internal sealed class ReplicaDisk : IDisposable
     private readonly RecordStatements _statements;
     private readonly bool _madeForLoss;
     private long _life;
+    private bool _isPrepared;
     private bool _closed;
 
-    /// <summary>Takes ownership of an open, intact store.</summary>
+    /// <summary>Takes ownership of an open, intact store. No file changes before the first write.</summary>
     internal ReplicaDisk(SqliteConnection connection, bool madeForLoss)
     {
         (_connection, _madeForLoss) = (connection, madeForLoss);
         _statements = new RecordStatements(connection);
+        Path = connection.DataSource;
     }
+
+    /// <summary>The database file.</summary>
+    public string Path { get; }
 
     /// <summary>Starts the replica's next incarnation and revokes the previous one's write access.</summary>
     /// <exception cref="InvalidDataException">A record is corrupt or unreadable.</exception>
@@ -42,7 +47,7 @@ internal sealed class ReplicaDisk : IDisposable
         }
     }
 
-    /// <summary>Revokes write access and closes the file, which merges the write-ahead log into it.</summary>
+    /// <summary>Revokes write access and closes the file. After a write, this merges the write-ahead log.</summary>
     public void Dispose()
     {
         lock (_lock)
@@ -63,6 +68,9 @@ internal sealed class ReplicaDisk : IDisposable
                 throw new DiskException("the replica's store was closed, or serves its next life.");
             try
             {
+                if (!_isPrepared)
+                    DiskFile.PrepareForWrites(_connection);
+                _isPrepared = true;
                 using var transaction = _connection.BeginTransaction();
                 foreach (var record in records)
                     _statements.Write(record, DigestOf(record), transaction);
@@ -71,7 +79,7 @@ internal sealed class ReplicaDisk : IDisposable
             catch (SqliteException e)
             {
                 _statements.Forget();
-                throw new DiskException($"the store {_connection.DataSource} cannot be written: {e.Message}", e);
+                throw new DiskException($"the store {Path} cannot be written: {e.Message}", e);
             }
         }
     }

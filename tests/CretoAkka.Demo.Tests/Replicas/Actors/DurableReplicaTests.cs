@@ -8,6 +8,7 @@ using CretoAkka.Quorums;
 using CretoAkka.Replicas.Actors;
 using CretoAkka.Replicas.Signing;
 using CretoAkka.Replicas.Storage;
+using CretoAkka.Replicas.Tests.Storage;
 
 namespace CretoAkka.Replicas.Tests.Actors;
 
@@ -83,10 +84,46 @@ public sealed class DurableReplicaTests : IAsyncLifetime
         using (var first = Open(out _))
             first.Next().Disk!.Write([new DurableRecord(RecordKind.Checkpoint, 64, Bytes.Of("64 places"u8))]);
 
+        Assert.Throws<DiskException>(() => Open(out _));
+    }
+
+    [Theory]
+    [InlineData("stopped")]
+    [InlineData("killed")]
+    [InlineData("first release")]
+    public void Other_keys_are_refused_without_changing_a_file_and_the_right_keys_find_all_votes(string store)
+    {
+        using (var first = Open(out _))
+        {
+            Propose(first.Next());
+            Killed.Copy(File, _directory["killed.db"]);
+        }
+        if (store == "killed")
+            Killed.Move(_directory["killed.db"], File);
+        if (store == "first release")
+            Execute("DROP VIEW record; DROP TABLE checkpoint_part; ALTER TABLE stored_record RENAME TO record");
+        var before = Files();
+        using var otherKeys = new Keyring(_group.Replicas);
+
+        var refusal = Assert.Throws<DiskException>(() => Open(out _, otherKeys));
+
+        Assert.Contains("replica.members", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(before, Files());
+        using var again = Open(out _);
+        var replica = again.Next().Replica;
+        Assert.Equal((ReplicaMode.Voting, 1), (replica.Mode, replica.OpenSlots));
+    }
+
+    [Fact]
+    public void A_store_whose_record_fails_its_checksum_is_set_aside()
+    {
+        using (var first = Open(out _))
+            Propose(first.Next());
+        Execute("UPDATE stored_record SET content = x'00'");
+
         using var second = Open(out var whyLost);
 
-        Assert.Contains("the Checkpoint record of place 64 is damaged", whyLost, StringComparison.Ordinal);
-        Assert.Contains("it is kept as ", whyLost, StringComparison.Ordinal);
+        Assert.Contains("is damaged; it is kept as ", whyLost, StringComparison.Ordinal);
         Assert.Equal(ReplicaMode.Recovering, second.Next().Replica.Mode);
     }
 
@@ -108,10 +145,20 @@ public sealed class DurableReplicaTests : IAsyncLifetime
         Assert.DoesNotContain(MessageKind.PrePrepare, links.Kinds);
     }
 
-    private DurableReplica Open(out string? whyLost) => DurableReplica.Open(
+    private Dictionary<string, byte[]> Files() => Directory.GetFiles(_directory.Path, "*", SearchOption.AllDirectories)
+        .ToDictionary(file => file, System.IO.File.ReadAllBytes);
+
+    private void Execute(string statements)
+    {
+        using var connection = DiskFile.Open(File, create: false);
+        using var command = RecordStatements.Make(connection, statements);
+        command.ExecuteNonQuery();
+    }
+
+    private DurableReplica Open(out string? whyLost, Keyring? keys = null) => DurableReplica.Open(
         new DiskOpening(
             File, new DiskOwner(Name, new byte[32]), new VoteMark(_directory["node-1.voted"], Name), TimeProvider.System),
-        _group, ReplicaSettings.Default, _keys.SignerOf(Name), _keys,
+        _group, ReplicaSettings.Default, _keys.SignerOf(Name), keys ?? _keys,
         e => _failed.TrySetResult(e), static () => { }, out whyLost);
 
     private void Propose(ReplicaLife life) => life.Disk!.Write(
