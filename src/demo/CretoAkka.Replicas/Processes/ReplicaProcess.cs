@@ -54,7 +54,7 @@ internal sealed class ReplicaProcess(FileInfo file, TextWriter output, TextWrite
         if (whyEnded is not null)
             await error.WriteLineAsync($"error: {whyEnded}");
         await output.WriteLineAsync(summary.ToJson());
-        return whyEnded is null && summary.IsAccounted ? ExitStatus.Done : ExitStatus.Failed;
+        return summary.IsOk ? ExitStatus.Done : ExitStatus.Failed;
     }
 
     private int Refuse(string sentence)

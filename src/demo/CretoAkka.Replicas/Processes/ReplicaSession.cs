@@ -27,6 +27,7 @@ internal sealed class ReplicaSession : IAsyncDisposable
     private readonly DurableReplica _replica;
     private readonly NodeSystem _system;
     private readonly TaskCompletionSource<string> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private string? _failure;
 
     /// <summary>Opens the store and starts the node, which sends nothing before <see cref="Join"/>.</summary>
     /// <exception cref="DiskException">The store cannot be used.</exception>
@@ -89,7 +90,7 @@ internal sealed class ReplicaSession : IAsyncDisposable
     {
         var ended = await Task.WhenAny(
             Task.Delay(Timeout.Infinite, cancellation), _failed.Task, _system.ActorEnded, _system.Terminated);
-        return cancellation.IsCancellationRequested ? null
+        return _failure = cancellation.IsCancellationRequested ? null
             : ended == _failed.Task ? await _failed.Task
             : CoordinatedShutdown.Get(_system.Actors).ShutdownReason is null && ended == _system.ActorEnded
                 ? $"the actor {await _system.ActorEnded} has stopped, and the replica cannot run without it."
@@ -111,7 +112,7 @@ internal sealed class ReplicaSession : IAsyncDisposable
         var messages = _settings.Members.Keys.Where(name => name != _settings.Name)
             .Select(peer => circuits.GetMessages(peer).Ledger)
             .Aggregate(default(PendingLedger), (sum, one) => sum + one);
-        return new ReplicaSummary(_settings.Name, status?.Executed, messages);
+        return new ReplicaSummary(_settings.Name, status?.Executed, messages, HasFailed: _failure is not null);
     }
 
     // A replica whose disk has failed no longer responds.
@@ -192,10 +193,11 @@ internal sealed class ReplicaSession : IAsyncDisposable
 /// <param name="Node">The node's name.</param>
 /// <param name="Executed">The last executed sequence number, or null if the replica did not respond.</param>
 /// <param name="Messages">The outcomes of all messages sent to peers.</param>
-internal sealed record ReplicaSummary(string Node, long? Executed, PendingLedger Messages)
+/// <param name="HasFailed">Whether a failure, such as a full disk, ended the replica.</param>
+internal sealed record ReplicaSummary(string Node, long? Executed, PendingLedger Messages, bool HasFailed)
 {
-    /// <summary>Whether no message is pending and each message is counted exactly once.</summary>
-    public bool IsAccounted => Messages.Balances && Messages.Pending == 0;
+    /// <summary>Whether the replica ended on request, with no message pending and each counted exactly once.</summary>
+    public bool IsOk => !HasFailed && Messages.Balances && Messages.Pending == 0;
 
     /// <summary>Formats the summary as one line of JSON.</summary>
     public string ToJson() => JsonSerializer.Serialize(new
@@ -212,6 +214,6 @@ internal sealed record ReplicaSummary(string Node, long? Executed, PendingLedger
         removed = Messages.Removed,
         shutDown = Messages.ShutDown,
         pending = Messages.Pending,
-        result = IsAccounted ? "ok" : "failed",
+        result = IsOk ? "ok" : "failed",
     });
 }

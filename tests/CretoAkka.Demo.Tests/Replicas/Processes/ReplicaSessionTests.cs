@@ -30,5 +30,6 @@ public sealed class ReplicaSessionTests : IDisposable
 
         Assert.Equal(
             $"the actor {actor} has stopped, and the replica cannot run without it.", await ended.WaitAsync(Await.Limit));
+        Assert.EndsWith("\"result\":\"failed\"}", (await session.StopAsync()).ToJson(), StringComparison.Ordinal);
     }
 }
