@@ -68,6 +68,7 @@ internal sealed class NodeHttp : IAsyncDisposable
             options.Settings = page;
             options.Panel = panel;
         });
+        app.MapGet("/", Results.Redirect(CircuitsPath).ExecuteAsync);
         HealthEndpoints.Map(app, node);
         app.MapMetrics("/metrics", node.Spec.Registry);
         await app.StartAsync();

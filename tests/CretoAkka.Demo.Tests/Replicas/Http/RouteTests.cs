@@ -7,6 +7,15 @@ namespace CretoAkka.Replicas.Tests.Http;
 [Trait("Category", "Long")]
 public sealed class RouteTests(RunningNodes nodes) : IClassFixture<RunningNodes>
 {
+    [Fact]
+    public async Task The_address_of_a_node_leads_to_its_page()
+    {
+        using var answer = await nodes.Http.GetAsync(nodes.Url("node-1", "/"));
+
+        Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
+        Assert.StartsWith("/circuits", answer.RequestMessage!.RequestUri!.AbsolutePath, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(8192, true, HttpStatusCode.NoContent)]
     [InlineData(8193, true, HttpStatusCode.RequestEntityTooLarge)]
