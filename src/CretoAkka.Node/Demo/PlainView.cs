@@ -14,6 +14,7 @@ internal sealed class PlainView(TextWriter output, Func<TimeSpan> clock) : IRunV
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
+    private readonly HashSet<(string Observer, PeerId Peer)> _suspected = [];
     private bool _ended;
 
     /// <inheritdoc/>
@@ -22,8 +23,16 @@ internal sealed class PlainView(TextWriter output, Func<TimeSpan> clock) : IRunV
     /// <inheritdoc/>
     public void Changed(string observer, object happened)
     {
-        if (EventText.Of(observer, happened) is { } line)
-            Write(line);
+        lock (_lock)
+        {
+            if (happened is CircuitProtocol.PeerRecovered recovered)
+                _suspected.Remove((observer, recovered.Peer));
+            if (EventText.Of(observer, happened) is not { } line)
+                return;
+            // IsolationRefused repeats for as long as the peer fails.
+            if (happened is not CircuitProtocol.IsolationRefused refused || _suspected.Add((observer, refused.Peer)))
+                Write(line);
+        }
     }
 
     /// <inheritdoc/>

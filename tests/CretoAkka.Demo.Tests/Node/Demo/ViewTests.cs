@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using CretoAkka.Circuits;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
+using CretoAkka.Core.Quorums;
 using CretoAkka.Node.Demo;
 using CretoAkka.Quorums;
 using Spectre.Console.Testing;
@@ -133,6 +134,23 @@ public sealed class ViewTests
         Assert.Equal(
             "  12.3s  node-4 hangs\n  12.3s  node-1: circuit to node-4 opened because of ConsecutiveFailures\n",
             output.ToString());
+    }
+
+    [Fact]
+    public void Each_observer_says_once_in_each_outage_that_a_peer_is_suspected()
+    {
+        var output = new StringWriter();
+        var view = new PlainView(output, () => TimeSpan.Zero);
+        var refused = new CircuitProtocol.IsolationRefused("node-4", default, IsolationRefusal.BudgetSpent, default);
+
+        view.Changed("node-1", refused);
+        view.Changed("node-1", refused);
+        view.Changed("node-2", refused);
+        view.Changed("node-1", new CircuitProtocol.PeerRecovered("node-4"));
+        view.Changed("node-1", refused);
+        view.Changed("node-2", refused);
+
+        Assert.Equal(["node-1:", "node-2:", "node-1:"], output.ToString().Split(' ').Where(word => word.EndsWith(':')));
     }
 
     [Fact]
