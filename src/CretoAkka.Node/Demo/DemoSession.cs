@@ -19,6 +19,7 @@ internal sealed class DemoSession
     private readonly DemoSettings _settings;
     private readonly TextWriter _talk;
     private readonly IRunView _view;
+    private readonly List<string> _failedChecks = [];
     private readonly long _started = Stopwatch.GetTimestamp();
 
     public DemoSession(DemoOptions options, RunConsole console, DemoDashboard page, DemoSettings settings)
@@ -53,31 +54,37 @@ internal sealed class DemoSession
         foreach (var line in Banner.Lines(ports, _creto, _settings, _options, _page.Token))
             await _talk.WriteLineAsync(line);
         RunSummary summary;
+        FaultTour tour;
         await using (var cluster = Cluster.Start(_page.Configuration.ToConfig(), _settings, store, _view.Changed))
         {
             using var faults = new FaultPanel(cluster, _view.Step);
             // Manually injected faults would conflict with the tour.
             var panel = _options.Tour == TourKind.None ? faults.ToPanel() : null;
             await using var servers = await NodeServers.StartAsync(cluster, ports, _creto.Dashboard, panel);
-            summary = await RunAsync(cluster, faults, input, cancellation);
+            tour = new FaultTour(cluster, _settings, _view.Step);
+            summary = await RunAsync(cluster, tour, faults, input, cancellation);
             _view.End();
         }
+        if (input is null)
+            await _talk.WriteLineAsync(string.Join(_talk.NewLine, Epilogue.Lines(tour.Faults, summary, _failedChecks)));
         await _talk.WriteLineAsync(summary.ToJson());
         return summary.ExitStatus;
     }
 
     private async Task<RunSummary> RunAsync(
-        Cluster cluster, FaultPanel faults, TextReader? input, CancellationToken cancellation)
+        Cluster cluster, FaultTour tour, FaultPanel faults, TextReader? input, CancellationToken cancellation)
     {
         ImmutableArray<BuiltInClient> clients = input is null
             ? [.. cluster.Observers.Select(node => new BuiltInClient(node, _settings.ClientInterval))]
             : [];
         using var shown = new CancellationTokenSource();
-        var showing = _view.ShowAsync(() => RunSnapshot.TakeAsync(cluster, clients, Elapsed()), shown.Token);
-        var agreed = await LiveAsync(cluster, clients, input, cancellation);
+        var showing = _view.ShowAsync(
+            async () => await RunSnapshot.TakeAsync(cluster, clients, Elapsed()) with { Faults = tour.Faults },
+            shown.Token);
+        var agreed = await LiveAsync(cluster, tour, clients, input, cancellation);
         await faults.EndAsync();
         _view.Step("the run is over: waiting until all replicas have caught up and all circuits are closed");
-        var summary = await new Judgement(cluster, clients, _settings.Converge, _view.Step).ReachAsync(agreed);
+        var summary = await new Judgement(cluster, clients, _settings.Converge, OnFailedCheck).ReachAsync(agreed);
         await shown.CancelAsync();
         await showing;
         return summary;
@@ -87,14 +94,15 @@ internal sealed class DemoSession
     /// Runs the clients and the tour until the duration elapses, the input ends, or the run is cancelled.
     /// </summary>
     private async Task<bool> LiveAsync(
-        Cluster cluster, IEnumerable<BuiltInClient> clients, TextReader? input, CancellationToken cancellation)
+        Cluster cluster, FaultTour tour, IEnumerable<BuiltInClient> clients, TextReader? input,
+        CancellationToken cancellation)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         if (_options.Duration is { } duration)
             end.CancelAfter(duration);
         var running = clients.Select(client => client.RunAsync(end.Token)).ToList();
         if (_options.Tour == TourKind.Default)
-            running.Add(new FaultTour(cluster, _settings, _view.Step).RunAsync(end.Token));
+            running.Add(tour.RunAsync(end.Token));
         var agreed = true;
         if (input is null)
             running.Add(Task.Delay(Timeout.Infinite, end.Token).ContinueWith(_ => { }, TaskScheduler.Default));
@@ -102,6 +110,12 @@ internal sealed class DemoSession
             agreed = await RunInput.RunAsync(input, cluster.Nodes[0], _console, end.Token);
         await Task.WhenAll(running);
         return agreed;
+    }
+
+    private void OnFailedCheck(string sentence)
+    {
+        _failedChecks.Add(sentence);
+        _view.Step(sentence);
     }
 
     private TimeSpan Elapsed() => Stopwatch.GetElapsedTime(_started);

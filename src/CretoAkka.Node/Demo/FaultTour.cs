@@ -1,6 +1,7 @@
+using System.Collections.Immutable;
 using System.Diagnostics;
-using System.Globalization;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Quorums;
 using CretoAkka.Replicas.Nodes;
 
 namespace CretoAkka.Node.Demo;
@@ -22,6 +23,19 @@ internal sealed class FaultTour(Cluster cluster, DemoSettings settings, Action<s
     public static readonly TimeSpan ViewTimeout = TimeSpan.FromSeconds(10);
 
     private readonly ReplicaNode _victim = cluster.Nodes.Single(node => node.Name == Cluster.Victim);
+    private volatile ImmutableList<FaultReport> _faults = [];
+
+    // When the current fault began or, during its recovery, when it ended.
+    private long _since;
+
+    /// <summary>The faults that have begun, with their results so far. Any thread may read them.</summary>
+    public IReadOnlyList<FaultReport> Faults => _faults;
+
+    private FaultReport Current
+    {
+        get => _faults[^1];
+        set => _faults = _faults.SetItem(_faults.Count - 1, value);
+    }
 
     /// <summary>Runs the whole tour. Cancellation undoes the active fault.</summary>
     public async Task RunAsync(CancellationToken cancellation)
@@ -29,19 +43,12 @@ internal sealed class FaultTour(Cluster cluster, DemoSettings settings, Action<s
         try
         {
             say((await HealthAsync()).Text);
-            await Task.Delay(settings.Before, cancellation);
-            await HangAsync(cancellation);
-            await Task.Delay(settings.Between, cancellation);
-            await DieAsync(cancellation);
-            await Task.Delay(settings.Between, cancellation);
-            await LieAsync(cancellation);
-            await Task.Delay(settings.Between, cancellation);
-            await CutLinkAsync(cancellation);
+            await RunAsync(settings.Before, HangAsync, cancellation);
+            await RunAsync(settings.Between, DieAsync, cancellation);
+            await RunAsync(settings.Between, LieAsync, cancellation);
+            await RunAsync(settings.Between, CutLinkAsync, cancellation);
             if (settings.HangsPrimary)
-            {
-                await Task.Delay(settings.Between, cancellation);
-                await HangPrimaryAsync(cancellation);
-            }
+                await RunAsync(settings.Between, HangPrimaryAsync, cancellation);
             say($"the tour is over; {(await HealthAsync()).Text}");
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
@@ -50,69 +57,89 @@ internal sealed class FaultTour(Cluster cluster, DemoSettings settings, Action<s
         }
     }
 
+    private async Task RunAsync(TimeSpan delay, Func<CancellationToken, Task> fault, CancellationToken cancellation)
+    {
+        await Task.Delay(delay, cancellation);
+        cluster.Counters.Pauses.Restart();
+        try
+        {
+            await fault(cancellation);
+        }
+        finally
+        {
+            Current = Current with { LongestPause = cluster.Counters.Pauses.Longest };
+        }
+    }
+
     private async Task HangAsync(CancellationToken cancellation)
     {
-        say($"{Cluster.Victim} hangs: its sockets are frozen in both directions");
+        Begin($"{Cluster.Victim} hangs: its sockets are frozen in both directions", $"{Cluster.Victim} hung");
         cluster.Network.Freeze(Cluster.Victim);
         await LastAsync(settings.HangFor, cancellation);
-        say($"{Cluster.Victim} runs again");
+        Announce($"{Cluster.Victim} runs again");
         cluster.Network.Thaw(Cluster.Victim);
-        await TakenInAsync(cancellation);
+        await RecoverAsync(cancellation);
     }
 
     private async Task DieAsync(CancellationToken cancellation)
     {
-        say($"{Cluster.Victim} is killed without a clean shutdown");
-        await cluster.KillAsync(_victim);
-        await LastAsync(settings.DownFor, cancellation);
-        say($"{Cluster.Victim} restarts on the same port with empty memory");
+        Begin($"{Cluster.Victim} is killed without a clean shutdown", $"{Cluster.Victim} was killed");
+        await Task.WhenAll(cluster.KillAsync(_victim), LastAsync(settings.DownFor, cancellation));
+        Announce($"{Cluster.Victim} restarts on the same port with empty memory");
         await cluster.RestartAsync(_victim);
-        await TakenInAsync(cancellation);
+        await RecoverAsync(cancellation);
     }
 
     private async Task LieAsync(CancellationToken cancellation)
     {
-        say($"{Cluster.Victim} lies: it sends every node two different votes for one sequence number");
+        Begin(
+            $"{Cluster.Victim} lies: it sends every node two different votes for one sequence number",
+            $"{Cluster.Victim} lied");
         await Lie.TellAsync(cluster, _victim);
         await LastAsync(settings.LieFor, cancellation);
-        say($"an operator releases {Cluster.Victim} from quarantine");
+        Announce($"an operator releases {Cluster.Victim} from quarantine");
         Recovery.Release(cluster);
-        await TakenInAsync(cancellation);
+        await RecoverAsync(cancellation);
     }
 
     private async Task CutLinkAsync(CancellationToken cancellation)
     {
-        var (first, started) = (cluster.Nodes[0], Stopwatch.GetTimestamp());
-        PeerId? Via() => first.System!.Circuits.GetPeers().Single(peer => peer.Peer == Cluster.Victim).Via;
-        say($"the link between {first.Name} and {Cluster.Victim} is cut; both keep running");
+        var first = cluster.Nodes[0];
+        PeerId? Via() => first.System!.Circuits.FindPeer(Cluster.Victim)!.Via;
+        Begin(
+            $"the link between {first.Name} and {Cluster.Victim} is cut; both keep running",
+            $"{Cluster.Victim} lost its link to {first.Name}");
         cluster.CutLink(true);
-        var isMasked = await Poll.HoldsAsync(() => Via() is not null, settings.Limit, cancellation);
-        Say(isMasked, $"{first.Name} reaches {Cluster.Victim} via {Via()}", "no detour was found", started);
-        await WaitOutAsync(settings.CutFor, started, cancellation);
-        say("the link is repaired");
+        Current = Current with { Noticed = await TimeAsync(() => Via() is not null, cancellation) };
+        Say(Current.Noticed, $"{first.Name} reaches {Cluster.Victim} via {Via()}", "no detour was found");
+        await WaitOutAsync(settings.CutFor, cancellation);
+        Announce("the link is repaired");
         cluster.CutLink(false);
-        started = Stopwatch.GetTimestamp();
-        var isBack = await Poll.HoldsAsync(() => Via() is null, settings.Limit, cancellation);
-        Say(isBack, "the detour has ended", "the detour has not ended", started);
+        Current = Current with { Recovered = await TimeAsync(() => Via() is null, cancellation) };
+        Say(Current.Recovered, "the detour has ended", "the detour has not ended");
     }
 
     // The view change also brings back a replica that has left the old view alone.
     private async Task HangPrimaryAsync(CancellationToken cancellation)
     {
         var primary = _victim.Spec.Group.PrimaryOf((await HealthAsync()).View);
-        var backup = cluster.Observers.First(node => node.Name != primary);
-        say($"the primary {primary} hangs; the view timer alone would wait {Cells.Time(settings.ViewTimeout)}");
+        var backups = cluster.Observers.Where(node => node.Name != primary).ToList();
+        bool Reaches(ReplicaNode node) => node.System!.Circuits.FindPeer(primary)!.Reach == PeerReach.Reached;
+        Begin(
+            $"the primary {primary} hangs; the view timer alone would wait {Cells.Time(settings.ViewTimeout)}",
+            $"The primary {primary} hung");
+        Current = Current with { ViewTimeout = settings.ViewTimeout };
         cluster.Network.Freeze(primary);
-        var started = Stopwatch.GetTimestamp();
-        var hasResumed = await Poll.HoldsAsync(() => TryWriteAsync(backup, cancellation), settings.Limit, cancellation);
-        Say(hasResumed, "writes resume", "writes have not resumed", started);
-        say($"{primary} runs again");
+        var times = await Task.WhenAll(
+            TimeAsync(() => !backups.Exists(Reaches), cancellation),
+            TimeAsync(() => TryWriteAsync(backups[0], cancellation), cancellation));
+        Current = Current with { Noticed = times[0], Resumed = times[1] };
+        Say(Current.Resumed, "writes resume", "writes have not resumed");
+        Announce($"{primary} runs again");
         cluster.Network.Thaw(primary);
-        await Poll.HoldsAsync(
-            async () => cluster.StatesTowards(primary).All(state => state == CircuitState.Closed)
-                && (await HealthAsync()).IsHealthy,
-            settings.Limit,
-            cancellation);
+        var recovered = await TimeAsync(
+            async () => backups.TrueForAll(Reaches) && (await HealthAsync()).IsHealthy, cancellation);
+        Current = Current with { Recovered = recovered };
     }
 
     // The pause is timed with a new write, because the clients' writes may have been ordered before the fault.
@@ -129,55 +156,67 @@ internal sealed class FaultTour(Cluster cluster, DemoSettings settings, Action<s
         }
     }
 
-    private static async Task WaitOutAsync(TimeSpan atLeast, long started, CancellationToken cancellation)
+    private async Task WaitOutAsync(TimeSpan atLeast, CancellationToken cancellation)
     {
-        if (atLeast - Stopwatch.GetElapsedTime(started) is var rest && rest > TimeSpan.Zero)
+        if (atLeast - Stopwatch.GetElapsedTime(_since) is var rest && rest > TimeSpan.Zero)
             await Task.Delay(rest, cancellation);
     }
 
     /// <summary>Waits until all observers have noticed the fault and its minimum duration has elapsed.</summary>
     private async Task LastAsync(TimeSpan atLeast, CancellationToken cancellation)
     {
-        var started = Stopwatch.GetTimestamp();
-        var noticed = await AllAsync(state => state != CircuitState.Closed, cancellation);
+        Current = Current with { Noticed = await AllAsync(state => state != CircuitState.Closed, cancellation) };
         Say(
-            noticed,
+            Current.Noticed,
             $"all other replicas have opened their circuit to {Cluster.Victim}",
-            $"not all other replicas have opened their circuit to {Cluster.Victim}",
-            started);
-        await WaitOutAsync(atLeast, started, cancellation);
+            $"not all other replicas have opened their circuit to {Cluster.Victim}");
+        await WaitOutAsync(atLeast, cancellation);
     }
 
-    private async Task TakenInAsync(CancellationToken cancellation)
+    private async Task RecoverAsync(CancellationToken cancellation)
     {
-        var started = Stopwatch.GetTimestamp();
-        var closed = await AllAsync(state => state == CircuitState.Closed, cancellation)
-            && await CaughtUpAsync(cancellation);
+        if (await AllAsync(state => state == CircuitState.Closed, cancellation) is not null)
+            Current = Current with { Recovered = await CaughtUpAsync(cancellation) };
         Say(
-            closed,
+            Current.Recovered,
             $"{Cluster.Victim} has caught up, and all circuits to it are closed",
-            $"{Cluster.Victim} has not recovered",
-            started);
+            $"{Cluster.Victim} has not recovered");
     }
 
-    private Task<bool> AllAsync(Func<CircuitState, bool> wanted, CancellationToken cancellation) =>
-        Poll.HoldsAsync(
-            () => cluster.StatesTowards(Cluster.Victim).All(wanted), settings.Limit, cancellation);
+    private Task<TimeSpan?> AllAsync(Func<CircuitState, bool> wanted, CancellationToken cancellation) =>
+        TimeAsync(() => cluster.StatesTowards(Cluster.Victim).All(wanted), cancellation);
 
-    private async Task<bool> CaughtUpAsync(CancellationToken cancellation)
+    private async Task<TimeSpan?> CaughtUpAsync(CancellationToken cancellation)
     {
         var goal = await cluster.Nodes[0].System!.StatusAsync();
-        return await Poll.HoldsAsync(
+        return await TimeAsync(
             async () => await _victim.System!.StatusAsync() is { } status && status.Executed >= (goal?.Executed ?? 0),
-            settings.Limit,
             cancellation);
     }
 
     private async Task<GroupHealth> HealthAsync() => new(await cluster.StatusesAsync());
 
-    private void Say(bool good, string yes, string no, long started) => say(string.Create(
-        CultureInfo.InvariantCulture,
-        $"{(good ? yes : no)} after {Stopwatch.GetElapsedTime(started).TotalSeconds:0.0} s"));
+    private Task<TimeSpan?> TimeAsync(Func<bool> condition, CancellationToken cancellation) =>
+        TimeAsync(() => Task.FromResult(condition()), cancellation);
+
+    // Returns the time from the last announcement until the condition holds, or null if the limit passes first.
+    private async Task<TimeSpan?> TimeAsync(Func<Task<bool>> condition, CancellationToken cancellation) =>
+        await Poll.HoldsAsync(condition, settings.Limit, cancellation) ? Stopwatch.GetElapsedTime(_since) : null;
+
+    private void Begin(string step, string past)
+    {
+        _faults = _faults.Add(new(step, past));
+        Announce(step);
+    }
+
+    private void Announce(string step)
+    {
+        say(step);
+        _since = Stopwatch.GetTimestamp();
+    }
+
+    private void Say(TimeSpan? result, string yes, string no) =>
+        say($"{(result is null ? no : yes)} after {Cells.Time(result ?? Stopwatch.GetElapsedTime(_since))}");
 }
 
 /// <summary>Waits for a condition that other threads make true.</summary>

@@ -4,7 +4,10 @@ using Spectre.Console.Rendering;
 
 namespace CretoAkka.Node.Demo;
 
-/// <summary>A live table with a row per observer and a column per peer, followed by the latest events.</summary>
+/// <summary>
+/// A live table with a row per observer and a column per peer. Below it are the tour's faults with their results or,
+/// without a tour, the latest events.
+/// </summary>
 /// <param name="console">The terminal. Frames adapt to any size of at least 80 by 24.</param>
 /// <param name="clock">The time since the start of the run.</param>
 /// <param name="page">The line with the address of the live page. Every frame has it.</param>
@@ -56,7 +59,7 @@ internal sealed class LiveView(IAnsiConsole console, Func<TimeSpan> clock, strin
             }
             catch (OperationCanceledException)
             {
-                // The run is over; the last table stays.
+                live.UpdateTarget(Render(await snapshot())); // The run is over, and this frame stays.
             }
         });
 
@@ -67,8 +70,13 @@ internal sealed class LiveView(IAnsiConsole console, Func<TimeSpan> clock, strin
         lock (_lock)
         {
             var top = new Rows(Line(head), Line(_step), new Text(page), table);
-            var free = console.Profile.Height - Segment.SplitLines(top.GetSegments(console)).Count - 1;
-            return new Rows([top, .. _latest.TakeLast(free).Select(Line)]);
+            // GetSegments would also count the frame that is on the screen.
+            var drawn = ((IRenderable)top).Render(RenderOptions.Create(console), console.Profile.Width);
+            var free = console.Profile.Height - Segment.SplitLines(drawn).Count - 1;
+            var lines = run.Faults.Count == 0
+                ? _latest
+                : run.Faults.SelectMany(fault => new[] { fault.Step, $"  {fault.Results}" });
+            return new Rows([top, .. lines.TakeLast(free).Select(Line)]);
         }
     }
 

@@ -15,6 +15,9 @@ namespace CretoAkka.Node.Demo;
 internal sealed record RunSnapshot(
     TimeSpan Elapsed, long Committed, long Reads, TimeSpan? CommitLatency, ImmutableArray<NodeSnapshot> Nodes)
 {
+    /// <summary>The faults that the tour has begun.</summary>
+    public IReadOnlyList<FaultReport> Faults { get; init; } = [];
+
     /// <summary>A one-line summary of the completed writes and reads.</summary>
     public string Headline => string.Create(
         CultureInfo.InvariantCulture,

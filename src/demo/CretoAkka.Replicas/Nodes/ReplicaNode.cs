@@ -123,8 +123,15 @@ internal sealed class RunCounters
     /// <summary>The number of quarantines, counted once per healthy observer and peer.</summary>
     public long Quarantined => _quarantined.Count;
 
+    /// <summary>The pauses between acknowledged writes.</summary>
+    public WritePauses Pauses { get; } = new(TimeProvider.System);
+
     /// <summary>A write was acknowledged.</summary>
-    public void Commit() => Interlocked.Increment(ref _committed);
+    public void Commit()
+    {
+        Interlocked.Increment(ref _committed);
+        Pauses.OnWrite();
+    }
 
     /// <summary>A read was answered.</summary>
     public void Read() => Interlocked.Increment(ref _reads);

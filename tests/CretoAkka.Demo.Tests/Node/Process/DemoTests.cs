@@ -94,6 +94,8 @@ public sealed class DemoTests : IDisposable
         Assert.True(Number(node, "recovered") >= 6, node.AllOutput);
         Assert.True(Number(node, "quarantined") == 3, node.AllOutput);
         Assert.True(Number(node, "trickled") > 0, node.AllOutput);
+        Assert.Equal(5, node.Output.Count(line => line.Contains("others noticed it after", StringComparison.Ordinal)));
+        Assert.Contains($"{Number(node, "committed")} writes were acknowledged, and 0 were lost.", node.Output);
         Assert.Equal(0, Number(node, "lost"));
         Assert.Equal(0, Number(node, "divergent"));
         Assert.StartsWith("http://127.0.0.1:", node.Output.First(), StringComparison.Ordinal);
