@@ -7,7 +7,7 @@ namespace CretoAkka.Tests.Peers;
 
 /// <summary>One file for all nodes.</summary>
 [Trait("Decision", "D21")]
-public sealed class OneFileTests() : TestKit("akka.loglevel = INFO", "node-2")
+public sealed class OneFileTests() : TestKit("akka.loglevel = DEBUG", "node-2")
 {
     private const string Peers = """
         creto.circuit-breaker.peers {
@@ -22,7 +22,7 @@ public sealed class OneFileTests() : TestKit("akka.loglevel = INFO", "node-2")
         var settings = CretoConfiguration.Reference.WithText(Peers, "all.conf").ToSettings();
         PeerCircuits? circuits = null;
 
-        EventFilter.Info(contains: "ignores that entry").ExpectOne(() =>
+        EventFilter.Debug(contains: "ignores that entry").ExpectOne(() =>
             circuits = new PeerCircuits((ExtendedActorSystem)Sys, settings, new PeerCircuitsSetup(), instance: ""));
 
         Assert.Equal(["node-1"], circuits!.GetPeers().Select(peer => peer.Peer.Value));

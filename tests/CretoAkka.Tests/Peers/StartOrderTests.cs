@@ -9,7 +9,7 @@ namespace CretoAkka.Tests.Peers;
 public sealed class StartOrderTests
 {
     private const string Settings = """
-        akka { loggers = [], stdout-loglevel = OFF }
+        akka { loggers = [], loglevel = DEBUG, stdout-loglevel = OFF }
         creto.quorum { fault-model = crash, members { a = 1, b = 1, c = 1 } }
         creto.circuit-breaker.peers.a.address = "akka://a/user/replica"
         """;
@@ -23,7 +23,7 @@ public sealed class StartOrderTests
         var provider = ((ExtendedActorSystem)system).Provider;
         var answers = new RecordingRef(system);
         var hasCalled = false;
-        system.EventStream.Subscribe(new RecordingRef(system, CallDuringStart), typeof(Info));
+        system.EventStream.Subscribe(new RecordingRef(system, CallDuringStart), typeof(Debug));
 
         var circuits = PeerCircuits.Get(system);
         SayHello("b");

@@ -15,6 +15,7 @@ internal sealed class OutageLog(CircuitGate gate, ILoggingAdapter log)
     private long _explainedOutage;
     private TimeSpan? _began;
     private long _lostBefore;
+    private bool _isExpected;
 
     private TimeSpan Began => _began ?? _createdAt;
 
@@ -52,13 +53,21 @@ internal sealed class OutageLog(CircuitGate gate, ILoggingAdapter log)
     public void OnTripRefused(TripRefused t)
     {
         Track(t.Stats);
-        if (!t.IsRepeated)
+        if (t.IsRepeated)
+            return;
+        _isExpected = t.IsExpected;
+        if (!_isExpected)
             log.Warning("Circuit {Peer} fails, but stays closed because of {Refusal}: {Why}", t.Peer, t.Refusal, t.Why);
     }
 
-    public void OnSuspectRecovered() => log.Warning(
-        "Circuit {Peer} is no longer suspected, after {Seconds} s. Messages lost meanwhile: {Count}",
-        gate.Peer.Id, Seconds, Lost);
+    public void OnSuspectRecovered()
+    {
+        if (!_isExpected || Lost is not 0L)
+            log.Warning(
+                "Circuit {Peer} is no longer suspected, after {Seconds} s. Messages lost meanwhile: {Count}",
+                gate.Peer.Id, Seconds, Lost);
+        _isExpected = false;
+    }
 
     private void Track(in CircuitStats stats)
     {

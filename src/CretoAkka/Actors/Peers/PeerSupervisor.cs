@@ -249,7 +249,12 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
             return; // If a whole group stops, the last node to stop hears from nobody.
         if (changed.IsSuspected)
         {
-            _log.Warning("Too many peers are silent: this node seems to be cut off, so no circuit opens");
+            if (_quorum.AwaitedMembers is [_, ..] members)
+                _log.Info(
+                    "No member has answered yet. This node is waiting for {Members}",
+                    Printable.Line(string.Join(", ", members)));
+            else
+                _log.Warning("Too many peers are silent: this node seems to be cut off, so no circuit opens");
             _node.Publish(new LocalIsolationSuspected());
             return;
         }

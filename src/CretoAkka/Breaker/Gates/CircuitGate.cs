@@ -652,7 +652,11 @@ internal sealed class CircuitGate
         if (refusal == IsolationRefusal.None)
             return;
         _counters.Increment(refusal);
-        Tell(new TripRefused(Peer.Id, cause, refusal, StatsLocked(now)) { IsRepeated = refusal == _lastRefusal });
+        Tell(new TripRefused(Peer.Id, cause, refusal, StatsLocked(now))
+        {
+            IsRepeated = refusal == _lastRefusal,
+            IsExpected = refusal == IsolationRefusal.LocalIsolation && _lease.IsAwaitingMembers,
+        });
         _lastRefusal = refusal;
     }
 

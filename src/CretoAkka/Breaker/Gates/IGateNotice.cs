@@ -44,6 +44,9 @@ internal sealed record TripRefused(PeerId Peer, TransitionCause Cause, Isolation
     /// </summary>
     public bool IsRepeated { get; init; }
 
+    /// <summary>Whether this node is still waiting for its group to start, so that nothing needs repair.</summary>
+    public bool IsExpected { get; init; }
+
     /// <summary>Explains the refusal to an operator.</summary>
     public string Why => Refusal == IsolationRefusal.LocalIsolation
         ? "so many members are silent that this node seems to be cut off. Check its network"

@@ -17,6 +17,9 @@ internal sealed class IsolationLease(PeerId peer, SharedBudget? budget)
     /// </summary>
     public bool IsRetired { get; private set; }
 
+    /// <inheritdoc cref="SharedBudget.IsAwaitingMembers"/>
+    public bool IsAwaitingMembers => budget is { IsAwaitingMembers: true };
+
     /// <summary>Whether the peer is proven faulty.</summary>
     public bool IsCharged => budget?.Charges.Contains(peer.Value) is true;
 

@@ -20,12 +20,18 @@ internal sealed class LocalIsolation(Func<IEnumerable<CircuitGate>> gates, TimeS
     // opened during any of them.
     private TimeSpan? _pending;
 
+    /// <summary>Whether any check so far has found that another member had answered this node.</summary>
+    public bool HasMemberAnswered { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
     /// <summary>Checks the liveness of all members again.</summary>
     /// <returns>Whether this node seems to be cut off.</returns>
     public bool Check(Membership membership, TimeSpan now)
     {
         lock (_lock)
         {
+            HasMemberAnswered = HasMemberAnswered || gates().Any(gate =>
+                !gate.Peer.IsSelf && membership.WeightOf(gate.Peer.Id.Value) > 0
+                && (gate.Peer.Liveness.LastAckAt ?? gate.Latency.LastAnswer) is not null);
             var next = _suspicion.Look(
                 membership.Rule, membership.WeightOf(membership.Self), LivenessOf(membership), now, window);
             if (next == _suspicion)
