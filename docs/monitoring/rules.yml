@@ -13,6 +13,8 @@ groups:
         expr: circuit_breaker_suspected_ratio
       - record: circuit_breaker_detour
         expr: circuit_breaker_detour_ratio
+      - record: circuit_breaker_client
+        expr: circuit_breaker_client_ratio
       - record: circuit_breaker_local_isolation
         expr: circuit_breaker_local_isolation_ratio
 
@@ -34,6 +36,15 @@ groups:
       - record: peer:circuit_breaker_opened:increase15m
         expr: increase(circuit_breaker_transitions_total{from="closed", to="open"}[15m])
 
+      # Clients, whose end is no fault. They stay here for as long as the alerts look back, even if the node has
+      # forgotten them.
+      - record: peer:circuit_breaker_client:last15m
+        expr: last_over_time(circuit_breaker_client[15m]) == 1
+
+      # Clients that were away lately. Their replies have no receiver, but a running client must lose no messages.
+      - record: peer:circuit_breaker_client:away5m
+        expr: peer:circuit_breaker_client:last15m and max_over_time(circuit_breaker_state[5m]) > 0
+
       # Weight that may still fail before a node has to keep sending to peers that fail: what may be cut off, less what
       # would be.
       - record: instance:circuit_breaker_quorum_slack:weight
@@ -46,7 +57,8 @@ groups:
       - alert: CircuitOpen
         expr: |
           count by (job, namespace, peer_id) (
-            circuit_breaker_state > 0 unless on (job, namespace, instance) circuit_breaker_local_isolation == 1)
+            circuit_breaker_state > 0 unless peer:circuit_breaker_client:last15m
+              unless on (job, namespace, instance) circuit_breaker_local_isolation == 1)
         for: 2m
         labels:
           severity: warning
@@ -92,6 +104,7 @@ groups:
         expr: |
           max by (job, namespace, peer_id) (
             round(peer:circuit_breaker_opened:increase15m)
+              unless ignoring (from, to) peer:circuit_breaker_client:last15m
               unless on (job, namespace, instance) circuit_breaker_local_isolation == 1) > 3
         labels:
           severity: warning
@@ -102,7 +115,8 @@ groups:
       - alert: PeerSuspected
         expr: |
           count by (job, namespace, peer_id) (
-            circuit_breaker_suspected == 1 unless on (job, namespace, instance) circuit_breaker_local_isolation == 1)
+            circuit_breaker_suspected == 1 unless peer:circuit_breaker_client:last15m
+              unless on (job, namespace, instance) circuit_breaker_local_isolation == 1)
         for: 1m
         labels:
           severity: warning
@@ -137,10 +151,11 @@ groups:
       - alert: MessagesLost
         expr: |
           sum by (job, namespace, peer_id) (
-            increase(circuit_breaker_messages_lost_total[5m]) > 0
-            or (circuit_breaker_messages_lost_total > 0
-              unless circuit_breaker_messages_lost_total
-                == last_over_time(circuit_breaker_messages_lost_total[1h] offset 5m)))
+            (increase(circuit_breaker_messages_lost_total[5m]) > 0
+              or (circuit_breaker_messages_lost_total > 0
+                unless circuit_breaker_messages_lost_total
+                  == last_over_time(circuit_breaker_messages_lost_total[1h] offset 5m)))
+            unless peer:circuit_breaker_client:away5m)
         labels:
           severity: warning
         annotations:
@@ -151,6 +166,7 @@ groups:
         expr: |
           sum by (job, namespace, peer_id) (
             increase(circuit_breaker_queue_outcomes_total{reason="overflowed"}[5m])
+              unless ignoring (reason) peer:circuit_breaker_client:away5m
               unless on (job, namespace, instance) circuit_breaker_local_isolation == 1) > 0
         for: 1m
         labels:

@@ -519,3 +519,74 @@ tests:
             exp_annotations:
               summary: "No node of prod/raft reaches a quorum"
               runbook_url: docs/runbook.md#quorumlost
+
+  - name: A client that comes and goes fires no alert, not even after the node has forgotten it
+    interval: 1m
+    input_series:
+      - series: 'circuit_breaker_client{job="circuits", instance="node-1", peer_id="job"}'
+        values: '1x8 stale'
+      - series: 'circuit_breaker_state{job="circuits", instance="node-1", peer_id="job"}'
+        values: '0 1x7 stale'
+      - series: 'circuit_breaker_transitions_total{job="circuits", instance="node-1", peer_id="job", from="closed", to="open"}'
+        values: '0+1x8 stale'
+      - series: 'circuit_breaker_messages_lost_total{job="circuits", instance="node-1", peer_id="job"}'
+        values: '0+1x8 stale'
+      - series: 'circuit_breaker_queue_outcomes_total{job="circuits", instance="node-1", peer_id="job", reason="overflowed"}'
+        values: '0+1x8 stale'
+      - series: 'circuit_breaker_client_ratio{job="circuits", instance="node-2", peer_id="job"}'
+        values: '1x8'
+      - series: 'circuit_breaker_suspected_ratio{job="circuits", instance="node-2", peer_id="job"}'
+        values: '1x8'
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: CircuitOpen
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: PeerSuspected
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: CircuitFlapping
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: MessagesLost
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: QueueOverflowing
+        exp_alerts: []
+      - eval_time: 11m
+        alertname: MessagesLost
+        exp_alerts: []
+      - eval_time: 16m
+        alertname: CircuitFlapping
+        exp_alerts: []
+
+  - name: MessagesLost fires for a running client, and CircuitOpen for a former client that the node has added
+    interval: 1m
+    input_series:
+      - series: 'circuit_breaker_client{job="circuits", instance="node-1", peer_id="job"}'
+        values: '1x3 0x5'
+      - series: 'circuit_breaker_state{job="circuits", instance="node-1", peer_id="job"}'
+        values: '0x3 1x5'
+      - series: 'circuit_breaker_messages_lost_total{job="circuits", instance="node-1", peer_id="job"}'
+        values: '0 0 1x7'
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: MessagesLost
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: circuits
+              peer_id: job
+            exp_annotations:
+              summary: "Messages for job were lost in the last five minutes"
+              runbook_url: docs/runbook.md#messageslost
+      - eval_time: 8m
+        alertname: CircuitOpen
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: circuits
+              peer_id: job
+            exp_annotations:
+              summary: "job has been cut off for two minutes, by 1 nodes"
+              runbook_url: docs/runbook.md#circuitopen

@@ -20,7 +20,7 @@ public static class CircuitHealthExtensions
     /// </param>
     /// <returns>The same <paramref name="builder"/>.</returns>
     /// <remarks>
-    /// <para>Healthy: all circuits are closed, and no peer is suspected.</para>
+    /// <para>Healthy: all circuits are closed, and no peer is suspected. Clients do not count.</para>
     /// <para>
     /// Degraded: circuits are open or peers are suspected, but the protocol tolerates it, or no members are declared.
     /// </para>

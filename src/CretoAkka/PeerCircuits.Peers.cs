@@ -207,6 +207,7 @@ public sealed partial class PeerCircuits
         new(gate.Peer.Id, gate.Peer.Settings, gate.Stats(), gate.LatencyStats, gate.Peer.Counters.MessageStats)
         {
             Reach = gate.Reach,
+            IsClient = gate.IsClient,
             Via = gate.Via,
             Address = gate.Peer.Address ?? gate.Peer.OwnTransport?.Target,
             NeedsRestart = gate.Peer.Quarantine != RemoteQuarantine.None,

@@ -80,6 +80,7 @@ internal sealed class CircuitSource(
                 Trouble = Troubles.Of(peer, evidence, recent, Timeline.Outages, runbook),
                 Lately = recent,
                 Via = peer.Via?.Value,
+                Client = peer.IsClient,
             };
         }
     }

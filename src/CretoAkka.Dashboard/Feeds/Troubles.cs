@@ -17,11 +17,12 @@ internal static class Troubles
     {
         var outage = peer.Stats.Outage;
         var dated = dates.Date(peer.Peer, peer.Stats);
-        var flapping = dates.FlappingSince(peer.Peer);
+        var flapping = peer.IsClient ? null : dates.FlappingSince(peer.Peer);
         var alert = peer.Stats switch
         {
             _ when evidence is not null => Alerts.SafetyAlarm,
             { Mode: CircuitMode.Quarantined } => Alerts.SafetyAlarm,
+            not { State: CircuitState.Closed, IsSuspected: false } when peer.IsClient => null,
             { IsSuspected: true } => Alerts.PeerSuspected,
             _ when flapping is not null => Alerts.CircuitFlapping,
             { State: not CircuitState.Closed } => Alerts.CircuitOpen,

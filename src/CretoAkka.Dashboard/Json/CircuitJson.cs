@@ -23,6 +23,9 @@ internal sealed record CircuitJson
     /// <summary>The peer's reachability: the name of a <c>PeerReach</c>.</summary>
     public required string Reach { get; init; }
 
+    /// <inheritdoc cref="PeerReport.IsClient"/>
+    public bool Client { get; init; }
+
     /// <summary>Whether the circuit can only close after the node or the peer has restarted.</summary>
     public required bool NeedsRestart { get; init; }
 

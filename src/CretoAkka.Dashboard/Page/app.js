@@ -2,7 +2,7 @@
 
 import { byId, el, setClass, setText } from "./dom.js";
 import { plural } from "./format.js";
-import { wordOf } from "./circuit.js";
+import { withoutClients, wordOf } from "./circuit.js";
 import { NodeStream } from "./streams.js";
 import { QuorumLine } from "./quorum.js";
 import { flowText, Matrix } from "./matrix.js";
@@ -110,7 +110,7 @@ function render() {
 }
 
 function renderWords() {
-  const open = own.state?.circuits.filter((c) => c.state !== "Closed").length ?? 0;
+  const open = withoutClients(own.state?.circuits ?? []).filter((c) => c.state !== "Closed").length;
   const state = own.flow === "live" ? "" : ` (${own.flow})`;
   const title = `${open ? `${open} open · ` : ""}${own.name}${state}`;
   if (own.heardAt !== null && document.title !== title) document.title = title;

@@ -39,7 +39,10 @@ export const isReached = (circuit) =>
 
 // Older nodes do not send "trouble".
 export const isTroubled = (circuit) =>
-  Boolean(circuit.trouble) || circuit.state !== "Closed" || circuit.suspected;
+  Boolean(circuit.trouble) || (!circuit.client && (circuit.state !== "Closed" || circuit.suspected));
+
+// Clients come and go, so the headline does not count them.
+export const withoutClients = (circuits) => circuits.filter((circuit) => !circuit.client);
 
 // How bad it is; 0: nothing is wrong.
 function badness(circuit) {

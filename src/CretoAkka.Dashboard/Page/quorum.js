@@ -2,7 +2,7 @@
 
 import { el, setClass, setText } from "./dom.js";
 import { plural } from "./format.js";
-import { isReached, positionOf } from "./circuit.js";
+import { isReached, positionOf, withoutClients } from "./circuit.js";
 import { whatToDo } from "./trouble.js";
 
 export class QuorumLine {
@@ -78,7 +78,7 @@ const notUnderstood = {
 function read(stream, hasTrouble) {
   if (stream?.flow === "wrong" && !stream.state) return notUnderstood;
   if (!stream?.state) return { verdict: "Connecting", tone: "idle", sentence: "Connecting to the node.", detail: "" };
-  const { state } = stream;
+  const state = { ...stream.state, circuits: withoutClients(stream.state.circuits) };
   const stale = stream.flow !== "live";
   const open = state.circuits.filter((c) => c.state === "Open").length;
   const half = state.circuits.filter((c) => c.state === "HalfOpen").length;

@@ -41,7 +41,7 @@ const isCircuit = isLike({
   via: orNone(isName),
   trouble: orNone(isTrouble),
   lately: orNone(isLately),
-  needsRestart: orNone(isSwitch),
+  ...all(orNone(isSwitch), "needsRestart client"),
   ...all(isQueue, "critical normal bulk"),
 });
 

@@ -1,7 +1,7 @@
 // Who is in trouble, the worst first: since when, where, what it did lately, and what to do.
 
 import { el, setHidden } from "./dom.js";
-import { detour, isTroubled, lately, positionOf, silence, undelivered, worst } from "./circuit.js";
+import { detour, isTroubled, lately, positionOf, silence, undelivered, withoutClients, worst } from "./circuit.js";
 import { count, plural, time, when } from "./format.js";
 
 const SHOWN = 5;
@@ -53,7 +53,7 @@ const isMissed = (circuit) => circuit.state !== "Closed" || circuit.suspected;
 // Who has trouble with most others has it itself: that is one trouble, and not one for each of them.
 function isBlind(stream) {
   const troubled = troubledOf(stream).filter(isMissed).length;
-  return troubled > 1 && troubled > stream.state.circuits.length / 2;
+  return troubled > 1 && troubled > withoutClients(stream.state.circuits).length / 2;
 }
 
 const reachOf = ({ state }) =>

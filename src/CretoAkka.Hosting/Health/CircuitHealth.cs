@@ -81,7 +81,7 @@ internal static class CircuitHealth
 
     private static IEnumerable<string> Unreached(IReadOnlyList<PeerReport> peers) =>
         from peer in peers
-        where peer.Reach != PeerReach.Reached
+        where peer.Reach != PeerReach.Reached && !peer.IsClient
         orderby peer.Reach descending
         group peer.Peer by peer switch
         {
@@ -100,7 +100,7 @@ internal static class CircuitHealth
 
     private static IEnumerable<string> Quarantined(IReadOnlyList<PeerReport> peers) =>
         from peer in peers
-        where peer.NeedsRestart
+        where peer.NeedsRestart && !peer.IsClient
         group peer.Peer by peer.HasQuarantinedThisNode into side
         let names = string.Join(", ", side)
         let who = side.Key ? (First: "This process", Else: names) : (First: names, Else: "this process")

@@ -127,6 +127,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private Circuit? Admit(CircuitGate gate, CallOptions? options, out AdmittedCall call)
     {
+        gate.Peer.OnCalled();
         var samples = options?.Kind is { Length: > 0 } kind ? RecorderOf(gate, kind) : gate.Latency;
         var isClosed = gate.TryAdmitFreely(out var admission);
         var timeout = options is null && isClosed && !samples.Calls.MayLengthen(gate.Peer.Settings)

@@ -18,6 +18,12 @@ public sealed record PeerReport(
     public PeerReach Reach { get; init; }
 
     /// <summary>
+    /// Whether the peer is a client: its own message created it, it is no member, and the application has neither added
+    /// nor called it. Clients come and go, so their circuits do not affect the health of this node.
+    /// </summary>
+    public bool IsClient { get; init; }
+
+    /// <summary>
     /// The member through which this node reaches the peer, because their direct link has failed. Null if the messages
     /// go directly, or if the peer is not reached.
     /// </summary>

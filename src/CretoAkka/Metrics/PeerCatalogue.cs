@@ -33,7 +33,7 @@ public static class PeerCatalogue
     // exporting all metrics for every peer would exceed the scrape timeout of Prometheus.
     private static bool IsBasic(PeerMetric metric) => metric.Name[Prefix.Length..] switch
     {
-        "state" or "suspected" or "detour" or "adaptive_timeout_seconds" => true,
+        "state" or "suspected" or "detour" or "client" or "adaptive_timeout_seconds" => true,
         "trips_total" or "success_total" or "failure_total" or "rejected_total" or "messages_lost_total" => true,
         "transitions_total" => metric.Labels is [(_, "closed"), (_, "open")],
         "queue_outcomes_total" => metric.Labels is [(_, "overflowed")],
@@ -113,6 +113,8 @@ public static class PeerCatalogue
     [
         Now("detour", "1", "1 while the peer is reached only through another member, otherwise 0.",
             f => f.IsDetoured ? 1 : 0) with { Merge = Math.Max },
+        Now("client", "1", "1 if the peer is a client that the application has neither added nor called, otherwise 0.",
+            f => f.IsClient ? 1 : 0) with { Merge = Math.Min },
         Now("session_outstanding", Message, "Messages sent to the peer that it has not acknowledged yet.",
             f => f.Messages.Outstanding),
         .. PerKind(

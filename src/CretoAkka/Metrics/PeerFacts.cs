@@ -28,6 +28,9 @@ public sealed record PeerFacts
     /// <summary>Whether the peer is reached through another member, see <see cref="PeerReport.Via"/>.</summary>
     public bool IsDetoured { get; init; }
 
+    /// <inheritdoc cref="PeerReport.IsClient"/>
+    public bool IsClient { get; init; }
+
     /// <summary>The number of state changes of the circuit, by kind.</summary>
     public Counts<TransitionKind> Transitions { get; init; }
 

@@ -71,6 +71,24 @@ public sealed class TroublePageTests(Chromium chromium)
     }
 
     [ChromiumFact]
+    public async Task A_client_that_has_ended_has_a_card_but_is_no_trouble()
+    {
+        using var network = new Testing.VirtualNetwork();
+        await using var host = await DashboardHost.StartAsync(system: ShortJob.StartServer(network).System);
+        host.Circuits.AddPeer("node-2");
+        ShortJob.Run(network);
+
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+
+        await Expect(page.Page.Locator(".verdict.tone-closed")).ToContainTextAsync("All reachable", Patient);
+        await Expect(page.Page.Locator(".sentence")).ToContainTextAsync("1 of 1 peer reachable, 0 circuits", Patient);
+        await Expect(page.Page.Locator("#cards article", new() { HasText = "job" })).ToContainTextAsync("Open");
+        await Expect(page.Page.Locator("#trouble")).ToBeHiddenAsync();
+        await Expect(page.Page).ToHaveTitleAsync("server");
+        Assert.Empty(page.Errors);
+    }
+
+    [ChromiumFact]
     public async Task A_detour_is_shown_with_its_carrier_and_what_to_do()
     {
         using var network = CutTriangle.Start(seed: null);

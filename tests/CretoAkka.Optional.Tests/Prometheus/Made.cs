@@ -17,6 +17,7 @@ internal static class Made
             ProbesInFlight = 7,
         },
         IsDetoured = true,
+        IsClient = true,
         Timeout = TimeSpan.FromMilliseconds(1250),
         Messages = new MessageStats(60, 600, 70, IsEstablished: true, Ignored: 0, Ledger)
         {

@@ -37,8 +37,10 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
     /// </summary>
     public void Remove(PeerId peer)
     {
-        if (_nodes.Remove(peer, out var node))
-            _entries.Remove(node);
+        if (!_nodes.Remove(peer, out var node))
+            return;
+        _entries.Remove(node);
+        node.Value.Gate.Peer.IsUnsolicited = false;
     }
 
     /// <summary>

@@ -104,6 +104,9 @@ internal sealed class CircuitGate
     /// <inheritdoc cref="IsolationLease.IsCharged"/>
     public bool IsCharged => _lease.IsCharged;
 
+    /// <inheritdoc cref="PeerReport.IsClient"/>
+    public bool IsClient => Peer is { IsUnsolicited: true, TakesMessages: false } && !_lease.IsMember;
+
     /// <summary>How the latest ping, check or probe of the peer has ended.</summary>
     public LatestProbe LatestProbe { get; } = new();
 
@@ -755,6 +758,7 @@ internal sealed class CircuitGate
         lock (_lock)
             return _counters.MetricsSnapshot(StatsLocked(AdvanceTime()), CallTimeout) with
             {
+                IsClient = IsClient,
                 NextCallTimeout = NextCallTimeout,
                 SessionTimeout = Latency.SessionTimeout,
             };

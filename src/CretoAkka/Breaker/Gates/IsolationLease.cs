@@ -20,6 +20,9 @@ internal sealed class IsolationLease(PeerId peer, SharedBudget? budget)
     /// <inheritdoc cref="SharedBudget.IsAwaitingMembers"/>
     public bool IsAwaitingMembers => budget is { IsAwaitingMembers: true };
 
+    /// <summary>Whether the peer is a member. Needs no lock.</summary>
+    public bool IsMember => budget?.Now.Membership?.WeightOf(peer.Value) > 0;
+
     /// <summary>Whether the peer is proven faulty.</summary>
     public bool IsCharged => budget?.Charges.Contains(peer.Value) is true;
 

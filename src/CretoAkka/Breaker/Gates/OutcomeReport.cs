@@ -61,6 +61,7 @@ internal static class OutcomeReports
         public CompletionReply ReportSuccess(TimeSpan? latency = null)
         {
             var now = gate.Now;
+            gate.Peer.OnCalled();
             gate.Latency.Answered(now);
             if (latency is not { } took)
                 return gate.Record(new(Outcome.Success));
@@ -70,8 +71,11 @@ internal static class OutcomeReports
         }
 
         /// <summary>Records a failure that the application reports. A start of null means now.</summary>
-        public CompletionReply ReportFailure(TimeSpan? startedAt, FailureCause cause = FailureCause.Reported) =>
-            gate.Record(new(Outcome.Failure, cause) { StartedAt = startedAt });
+        public CompletionReply ReportFailure(TimeSpan? startedAt, FailureCause cause = FailureCause.Reported)
+        {
+            gate.Peer.OnCalled();
+            return gate.Record(new(Outcome.Failure, cause) { StartedAt = startedAt });
+        }
 
         /// <summary>Records the outcome of a ping, a marker or a health check.</summary>
         public CompletionReply CompleteProbe(in Admission admission, Outcome outcome, FailureCause cause) =>

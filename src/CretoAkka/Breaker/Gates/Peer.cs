@@ -40,6 +40,9 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// <summary>Whether the peer has the name of this node. Set before other threads see the peer.</summary>
     public bool IsSelf { get; set; }
 
+    /// <summary>Whether the peer's own message created it, and the application has not added or called it.</summary>
+    public bool IsUnsolicited { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Whether the peer got settings in code, which a reload leaves alone. Needs the table's lock.</summary>
     public bool HasOwnSettings { get; set; }
 
@@ -139,6 +142,13 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// </summary>
     public IActorRef KeepReference(IActorRef reference) =>
         Interlocked.CompareExchange(ref _reference, reference, null) ?? reference;
+
+    /// <summary>Records that the application calls the peer, or reports the outcome of its own call.</summary>
+    public void OnCalled()
+    {
+        if (IsUnsolicited) // A write at every call would make the callers contend for this field.
+            IsUnsolicited = false;
+    }
 
     /// <summary>Returns whether nothing has come from the peer for longer than a running node stays silent.</summary>
     /// <param name="keepAlive">This node's keep-alive. The peer's own applies if it is longer.</param>
