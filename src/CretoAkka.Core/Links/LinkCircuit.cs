@@ -20,6 +20,9 @@ internal abstract class LinkCircuit(LinkPolicy policy)
     /// <summary>Whether this node is stopping, so that no message may wait for the peer's target.</summary>
     public bool IsStopping { get; set; }
 
+    /// <summary>Whether the peer is a client, which may come and go without a penalty.</summary>
+    public bool IsClient { get; set; }
+
     /// <summary>Whether frames travel through another member, so that a loss may not be the peer's fault.</summary>
     public bool IsDetoured { get; set; }
 

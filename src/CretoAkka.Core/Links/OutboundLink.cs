@@ -211,6 +211,9 @@ public sealed class OutboundLink<TItem, TPermit>
             _session?.OnTrip(now);
     }
 
+    /// <inheritdoc cref="LinkCircuit.IsClient"/>
+    internal bool IsClient { get => _circuit.IsClient; set => _circuit.IsClient = value; }
+
     /// <summary>Handles all deadlines that have passed. Sends nothing.</summary>
     /// <param name="now">The current monotonic time.</param>
     public void Elapse(TimeSpan now)

@@ -37,6 +37,8 @@ internal sealed class RecentSilence(LinkCircuit circuit)
     /// <param name="silentSince">When the peer began to fail.</param>
     public void OnTrip(TimeSpan silentSince)
     {
+        if (circuit.IsClient)
+            return;
         _silentSince = Times.Max(silentSince, ClosedAt);
         Add(ref _responsive, _silentSince.Value - ClosedAt);
         var odds = _silent >= _responsive * MaxOdds ? MaxOdds : _silent / _responsive;

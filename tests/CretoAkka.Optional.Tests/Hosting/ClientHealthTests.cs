@@ -47,4 +47,12 @@ public sealed class ClientHealthTests : IDisposable
 
         Assert.Equal("Cut off: job.", CircuitHealth.Of(_server).Description);
     }
+
+    [Fact]
+    public void A_job_that_runs_again_and_again_gets_each_reply_promptly()
+    {
+        var waits = Enumerable.Range(0, 10).Select(_ => ShortJob.Run(_network)).ToList();
+
+        Assert.All(waits, wait => Assert.InRange(wait.TotalSeconds, 0, 2));
+    }
 }

@@ -113,6 +113,7 @@ internal sealed class OutboundSession : IChannelSender
     /// <inheritdoc/>
     public void Advance(TimeSpan now)
     {
+        _link.IsClient = _gate.IsClient;
         if (_writer.HasNewConnection)
             Reconnected(now); // The transport fell back to an earlier connection.
         _link.Elapse(now);
