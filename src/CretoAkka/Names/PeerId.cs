@@ -9,7 +9,7 @@ namespace CretoAkka;
 /// A string converts implicitly to a <see cref="PeerId"/>. <c>default</c> names no peer: a method that would add it as
 /// a peer throws an <see cref="ArgumentException"/>.
 /// </remarks>
-public readonly record struct PeerId
+public readonly record struct PeerId : IComparable<PeerId>, IComparable
 {
     /// <summary>The maximum length of a name, in characters.</summary>
     public const int MaxLength = 256;
@@ -45,6 +45,29 @@ public readonly record struct PeerId
     /// <param name="value">The text, 1 to 256 characters.</param>
     /// <exception cref="ArgumentException">The text is null, empty or too long.</exception>
     public static implicit operator PeerId(string value) => new(value);
+
+    /// <summary>Returns whether the left name sorts before the right name.</summary>
+    public static bool operator <(PeerId left, PeerId right) => left.CompareTo(right) < 0;
+
+    /// <summary>Returns whether the left name sorts before or with the right name.</summary>
+    public static bool operator <=(PeerId left, PeerId right) => left.CompareTo(right) <= 0;
+
+    /// <summary>Returns whether the left name sorts after the right name.</summary>
+    public static bool operator >(PeerId left, PeerId right) => left.CompareTo(right) > 0;
+
+    /// <summary>Returns whether the left name sorts after or with the right name.</summary>
+    public static bool operator >=(PeerId left, PeerId right) => left.CompareTo(right) >= 0;
+
+    /// <summary>Compares two names in ordinal order, which is the same on every node.</summary>
+    public int CompareTo(PeerId other) => string.CompareOrdinal(_value, other._value);
+
+    /// <inheritdoc/>
+    int IComparable.CompareTo(object? obj) => obj switch
+    {
+        null => 1,
+        PeerId other => CompareTo(other),
+        _ => throw new ArgumentException($"A PeerId cannot be compared with a {obj.GetType().Name}.", nameof(obj)),
+    };
 
     /// <inheritdoc/>
     public bool Equals(PeerId other) => string.Equals(_value, other._value, StringComparison.Ordinal);

@@ -53,6 +53,21 @@ public class PeerIdTests
     [InlineData("the \"third\" näme")]
     public void A_sentence_has_every_other_name_as_it_is(string name) => Assert.Equal(name, $"{(PeerId)name}");
 
+    [Theory]
+    [InlineData("a", "b", -1)]
+    [InlineData("a", "a", 0)]
+    [InlineData("a", "B", 1)]
+    [InlineData("node-10", "node-2", -1)]
+    public void A_name_breaks_the_tie_of_two_ballots_in_ordinal_order(string first, string second, int sign)
+    {
+        PeerId left = first, right = second;
+
+        Assert.Equal(sign, Math.Sign((1, left).CompareTo((1, right))));
+        Assert.Equal(sign, Math.Sign(((IComparable)Tuple.Create(1, left)).CompareTo(Tuple.Create(1, right))));
+        Assert.Equal([sign < 0, sign <= 0], [left < right, left <= right]);
+        Assert.Equal([sign > 0, sign >= 0], [left > right, left >= right]);
+    }
+
     [Fact]
     public void The_default_name_equals_no_other_name()
     {
