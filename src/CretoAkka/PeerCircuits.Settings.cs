@@ -87,7 +87,7 @@ public sealed partial class PeerCircuits
         lock (_declaring)
         {
             var before = Settings;
-            var isChanged = Replace(settings);
+            var isChanged = Replace(ListedNode.KeepName(_system, settings));
             _updater.WarnOfUnusedTimeout(before, settings);
             return isChanged;
         }

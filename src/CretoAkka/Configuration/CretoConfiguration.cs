@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using System.Reflection;
+using Akka.Actor;
+using Akka.Actor.Setup;
 using Akka.Configuration;
 using CretoAkka.Configuration.Hocon;
 using CretoAkka.Configuration.Keys;
@@ -79,12 +81,19 @@ public sealed class CretoConfiguration
     /// <param name="value">The value, without quotes.</param>
     /// <param name="source">The name that error messages give as the origin of the value.</param>
     /// <exception cref="CretoConfigurationException">The key is not a valid HOCON path.</exception>
-    public CretoConfiguration WithValue(string key, string value, string source = "command line")
+    public CretoConfiguration WithValue(string key, string value, string source = "command line") =>
+        With(LayerOf(key, value, source));
+
+    /// <summary>Returns a copy with a value above <c>reference.conf</c>, and below all other layers.</summary>
+    internal CretoConfiguration WithDefault(string key, string value) =>
+        new(_layers.Insert(1, LayerOf(key, value, nameof(CreateNode))), _environment);
+
+    private static ObjectExpression LayerOf(string key, string value, string source)
     {
         var origin = new ConfigurationOrigin(source);
         var layer = new ObjectExpression(origin);
         layer.Assign(HoconFile.ReadPath(key, source).AsSpan(), new TextExpression(value, origin));
-        return With(layer);
+        return layer;
     }
 
     /// <summary>
@@ -99,6 +108,22 @@ public sealed class CretoConfiguration
     /// </summary>
     /// <exception cref="CretoConfigurationException">A substitution cannot be resolved.</exception>
     public Config ToConfig() => AkkaHocon.Export(TlsDefaults.Apply((ObjectNode)Resolver().Resolve()!));
+
+    /// <summary>
+    /// Creates the actor system of one node, and starts its circuits. The node's own address under
+    /// <c>creto.circuit-breaker.peers</c> gives the system its name, host and port.
+    /// </summary>
+    /// <remarks>
+    /// Your own settings override these defaults. If Akka's <c>hostname</c> binds all interfaces, as <c>0.0.0.0</c>
+    /// does, the host of the address becomes the <c>public-hostname</c>.
+    /// </remarks>
+    /// <param name="name">The name of this node. It becomes <c>creto.node</c>.</param>
+    /// <param name="setups">Further setups, such as a <see cref="PeerCircuitsSetup"/> with signing keys.</param>
+    /// <exception cref="CretoConfigurationException">
+    /// A setting is invalid, the node is not listed, or it would not have the name and address that its peers use.
+    /// </exception>
+    /// <exception cref="ArgumentException">The name is empty, or a setup would replace this configuration.</exception>
+    public ActorSystem CreateNode(string name, params Setup[] setups) => ListedNode.Create(this, name, setups);
 
     /// <summary>
     /// Returns the configuration without the values of <c>reference.conf</c>, to be combined with other HOCON.
