@@ -11,8 +11,7 @@ public sealed class TutorialTests(PackageFeed feed)
         await using var reader = new TutorialReader(feed);
 
         await DecideThroughAnOutageAsync(reader);
-        await LogWithSerilogAsync(reader);
-        await ServeMetricsAsync(reader);
+        await LogAndServeMetricsAsync(reader);
 
         await reader.FollowAsync();
         Assert.Matches(@"Failed: +0, Passed: +2, Skipped: +0", reader.LastOutput);
@@ -36,27 +35,15 @@ public sealed class TutorialTests(PackageFeed feed)
         await reader.StopAllAsync();
     }
 
-    private static async Task LogWithSerilogAsync(TutorialReader reader)
+    private static async Task LogAndServeMetricsAsync(TutorialReader reader)
     {
         await reader.FollowAsync();
-        await VoteAndStopNode3Async(reader, "size large");
-        await reader.SeesAsync("node-1");
-        await reader.StopAllAsync();
-    }
-
-    private static async Task ServeMetricsAsync(TutorialReader reader)
-    {
-        await reader.FollowAsync();
-        await VoteAndStopNode3Async(reader, "speed fast");
-        await reader.SeesInBrowserAsync("http://127.0.0.1:5101/metrics");
-        await reader.StopAllAsync();
-    }
-
-    private static async Task VoteAndStopNode3Async(TutorialReader reader, string request)
-    {
-        await reader.TypeAsync(request);
+        await reader.TypeAsync("size large");
         await reader.Nodes["node-1"].SaysAsync("node-2 votes for");
         await reader.Nodes["node-1"].SaysAsync("node-3 votes for");
         await reader.StopAsync("node-3");
+        await reader.SeesAsync("node-1");
+        await reader.SeesInBrowserAsync("http://127.0.0.1:5101/metrics");
+        await reader.StopAllAsync();
     }
 }
