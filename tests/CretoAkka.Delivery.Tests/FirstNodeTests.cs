@@ -6,10 +6,10 @@ namespace CretoAkka.Delivery.Tests;
 [Trait("Decision", "D13")]
 public sealed class FirstNodeTests : TwoNodes
 {
-    private const string Members = "creto.quorum { fault-model = crash, members { a = 1, b = 1, c = 1 } }";
+    private const string Members = "creto.quorum.members { a = 1, b = 1, c = 1, d = 1 }";
 
     [Fact]
-    public void The_first_node_says_whom_it_waits_for_and_blames_its_network_only_after_a_member_has_answered()
+    public void A_node_says_whom_it_waits_for_and_blames_its_network_only_after_a_quorum_has_answered()
     {
         Join("a");
         var seen = new RecordingRef(A.System);
@@ -19,10 +19,12 @@ public sealed class FirstNodeTests : TwoNodes
         Assert.Single(seen.Messages.OfType<QuorumProtocol.LocalIsolationSuspected>());
 
         Join("b");
-        Join("c");
         Pass(40);
-        Assert.Empty(A.Warnings);
-        Assert.Single(seen.Messages, line => $"{line}".EndsWith("waiting for b, c", StringComparison.Ordinal));
+        Join("c");
+        Join("d");
+        Pass(40);
+        Assert.Empty(A.Warnings.Concat(B.Warnings));
+        Assert.Single(seen.Messages, line => $"{line}".EndsWith("waiting for b, c, d", StringComparison.Ordinal));
 
         Network.Freeze("b");
         Network.Freeze("c");
@@ -33,7 +35,7 @@ public sealed class FirstNodeTests : TwoNodes
     private void Join(string name)
     {
         var node = Network.Start(name, hocon: $"{Members}\nakka.loglevel = INFO");
-        foreach (var other in "abc".Select(letter => $"{letter}").Except([name]))
+        foreach (var other in "abcd".Select(letter => $"{letter}").Except([name]))
             node.Circuits.AddPeer(other, VirtualNode.AddressOf(other));
     }
 }

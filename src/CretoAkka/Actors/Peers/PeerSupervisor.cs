@@ -251,7 +251,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         {
             if (_quorum.AwaitedMembers is [_, ..] members)
                 _log.Info(
-                    "No member has answered yet. This node is waiting for {Members}",
+                    "No quorum has answered yet. This node is waiting for {Members}",
                     Printable.Line(string.Join(", ", members)));
             else
                 _log.Warning("Too many peers are silent: this node seems to be cut off, so no circuit opens");

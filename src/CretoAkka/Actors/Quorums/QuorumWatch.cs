@@ -9,10 +9,8 @@ namespace CretoAkka.Quorums;
 internal sealed class QuorumWatch(
     SharedBudget budget, LocalIsolation isolation, Func<PeerId, CircuitGate?> find, NodeClock clock)
 {
-    /// <summary>The other members, sorted, while none of them has answered. Empty afterwards.</summary>
-    public IReadOnlyList<string> AwaitedMembers => budget is { IsAwaitingMembers: true, Now.Membership: { } members }
-        ? [.. members.Weights.Keys.Where(name => name != members.Self).Order(StringComparer.Ordinal)]
-        : [];
+    /// <inheritdoc cref="LocalIsolation.Awaited"/>
+    public IReadOnlyList<string> AwaitedMembers => isolation.Awaited;
 
     /// <summary>
     /// Quarantines the peers that were proven faulty while the isolation budget had no free slot. A peer for which

@@ -14,14 +14,17 @@ internal sealed class LocalIsolation(Func<IEnumerable<CircuitGate>> gates, TimeS
 {
     private readonly Lock _lock = new();
     private SelfSuspicion _suspicion;
+    private volatile string[]? _awaited; // Null before the first check.
 
     // The start time of a suspicion that has ended but that Reconsider has not handled yet. Null if there is no such
     // suspicion. If there are several, this is the start of the earliest, so that Reconsider covers the circuits that
     // opened during any of them.
     private TimeSpan? _pending;
 
-    /// <summary>Whether any check so far has found that another member had answered this node.</summary>
-    public bool HasMemberAnswered { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+    /// <summary>
+    /// The members that had never answered at the last check, sorted. Empty for good once a quorum has answered.
+    /// </summary>
+    public IReadOnlyList<string> Awaited => _awaited ?? [];
 
     /// <summary>Checks the liveness of all members again.</summary>
     /// <returns>Whether this node seems to be cut off.</returns>
@@ -29,9 +32,8 @@ internal sealed class LocalIsolation(Func<IEnumerable<CircuitGate>> gates, TimeS
     {
         lock (_lock)
         {
-            HasMemberAnswered = HasMemberAnswered || gates().Any(gate =>
-                !gate.Peer.IsSelf && membership.WeightOf(gate.Peer.Id.Value) > 0
-                && (gate.Peer.Liveness.LastAckAt ?? gate.Latency.LastAnswer) is not null);
+            if (_awaited is not [])
+                _awaited = FindAwaited(membership);
             var next = _suspicion.Look(
                 membership.Rule, membership.WeightOf(membership.Self), LivenessOf(membership), now, window);
             if (next == _suspicion)
@@ -56,6 +58,15 @@ internal sealed class LocalIsolation(Func<IEnumerable<CircuitGate>> gates, TimeS
         foreach (var gate in gates())
             if (gate.Peer.Liveness.TrippedAt >= began - window)
                 gate.Apply(CircuitInput.Reconsider());
+    }
+
+    private string[] FindAwaited(Membership membership)
+    {
+        var heard = gates().Where(gate => (gate.Peer.Liveness.LastAckAt ?? gate.Latency.LastAnswer) is not null)
+            .Select(gate => gate.Peer.Id.Value).Append(membership.Self).ToHashSet();
+        return heard.Aggregate(Int128.Zero, (sum, name) => sum + membership.WeightOf(name)) >= membership.Rule.Quorum
+            ? []
+            : [.. membership.Weights.Keys.Except(heard).Order(StringComparer.Ordinal)];
     }
 
     private IEnumerable<MemberSigns> LivenessOf(Membership membership) =>

@@ -43,8 +43,8 @@ internal sealed class SharedBudget(
     /// <inheritdoc cref="RemovedPeers"/>
     public RemovedPeers Removed { get; } = new();
 
-    /// <summary>Whether no member has answered yet, as on the first node of a group that starts.</summary>
-    public bool IsAwaitingMembers => isolation is { HasMemberAnswered: false };
+    /// <summary>Whether no quorum has answered yet, as on the first nodes of a group that starts.</summary>
+    public bool IsAwaitingMembers => isolation is { Awaited.Count: > 0 };
 
     /// <summary>The number of requests for a slot that the budget has refused.</summary>
     public long Refusals => Volatile.Read(ref _refusals);
