@@ -24,10 +24,13 @@ internal static class Epilogue
         yield return fault.Noticed is { } noticed
             ? $"{fault.Past}. The others noticed it after {Cells.Time(noticed)}."
             : $"{fault.Past}. The tour did not see all others notice it.";
-        var recovery = fault.Recovered is { } recovered
-            ? $"All was well {Cells.Time(recovered)} after the fault ended."
-            : "The tour did not see the recovery.";
-        yield return $"  Writes paused for at most {Cells.Time(fault.LongestPause)}. {recovery}";
+        if (fault.Recovered is not { } recovered)
+        {
+            yield return $"  Writes paused for at least {Cells.Time(fault.LongestPause)}. No recovery was measured.";
+            yield break;
+        }
+        yield return $"  Writes paused for at most {Cells.Time(fault.LongestPause)}. "
+            + $"All was well {Cells.Time(recovered)} after the fault ended.";
         if (fault.ViewTimeout is { } timer)
             yield return $"  PBFT alone would have waited {Cells.Time(timer)} for its view timer.";
     }

@@ -43,7 +43,7 @@ public sealed class TourStoryTests
           Writes paused for at most 1.2 s. All was well 500 ms after the fault ended.
           PBFT alone would have waited 10.0 s for its view timer.
         node-4 lied. The tour did not see all others notice it.
-          Writes paused for at most 0.0 ms. The tour did not see the recovery.
+          Writes paused for at least 0.0 ms. No recovery was measured.
         2400 writes were acknowledged, and 3 were lost.
         The run has failed: a check.
         To build a node of your own, follow the tutorial in docs/tutorial.md.
