@@ -42,19 +42,19 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
         new("the view timer is capped", "CretoAkka.Pbft/ViewChanges/ViewTimer.cs",
             "Timeout = Timeout > TimeSpan.MaxValue / 2 ? TimeSpan.MaxValue : Timeout * 2;", "Timeout = _first * 2;",
             Liveness: true, FirstRun: 42),
-        new("the new view is not recomputed", "CretoAkka.Pbft/Replication/Replica.cs",
-            "_plan = NewViewPlan.Of(changes.Select(change => (ViewChange)change.Message));",
-            "_plan = NewViewPlan.First;"),
-        new("the reply cache is dropped", "CretoAkka.Pbft/Replication/Replica.cs",
-            "            Repeat(signed, request);", "            Reject(signed, RejectReason.StaleRequest);",
+        new("the new view is not recomputed", "CretoAkka.Pbft/Replication/ViewChanger.cs",
+            "NewViewPlan.Of(changes.Select(change => (ViewChange)change.Message))", "NewViewPlan.First"),
+        new("the reply cache is dropped", "CretoAkka.Pbft/Replication/ClientRequests.cs",
+            "            Repeat(signed, request);", "outbox.Reject(signed, RejectReason.StaleRequest);",
             Liveness: true, FirstRun: 5),
-        new("a vote leaves before it is on disk", "CretoAkka.Pbft/Replication/Replica.cs",
-            "votes.Add(_self, signed);\n        Emit(new ReplicaOutput.Broadcast(signed));",
-            "votes.Add(_self, signed);\n        _outputs.Insert(0, new ReplicaOutput.Broadcast(signed));"),
+        new("a vote leaves before it is on disk", "CretoAkka.Pbft/Replication/Outbox.cs",
+            "Emit(new ReplicaOutput.Broadcast(message))",
+            "_outputs.Insert(message.Message is Prepare or Commit ? 0 : _outputs.Count, "
+            + "new ReplicaOutput.Broadcast(message))"),
         new("a part of a state goes as one message", "CretoAkka.Pbft/Messages/MessageLimits.cs",
             "Bulk = 15 * 1024", "Bulk = 16 * 1024"),
         new("the watermark is one too high", "CretoAkka.Pbft/Replication/Replica.cs",
-            "message.Sequence > _log.Last ", "message.Sequence > _log.Last + 1 "),
+            "message.Sequence > Log.Last ", "message.Sequence > Log.Last + 1 "),
     ];
 
     [Fact]

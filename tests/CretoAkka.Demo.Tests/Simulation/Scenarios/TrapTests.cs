@@ -11,8 +11,8 @@ public sealed class TrapTests(ITestOutputHelper output)
     {
         {
             "timing-deadlock",
-            new("a client is answered once", "CretoAkka.Pbft/Replication/Replica.cs",
-                "            Repeat(signed, request);", "            Reject(signed, RejectReason.StaleRequest);")
+            new("a client is answered once", "CretoAkka.Pbft/Replication/ClientRequests.cs",
+                "            Repeat(signed, request);", "outbox.Reject(signed, RejectReason.StaleRequest);")
         },
         {
             "slow-network",
@@ -22,8 +22,8 @@ public sealed class TrapTests(ITestOutputHelper output)
         },
         {
             "one-answers-recovery",
-            new("who has a state again asks no more", "CretoAkka.Pbft/Replication/Replica.cs",
-                "{ Target: null } recovery)", "{ Target: null } recovery && Executed == 0)")
+            new("who has a state again asks no more", "CretoAkka.Pbft/Replication/LostLogRecovery.cs",
+                "{ Target: null } recovery)", "{ Target: null } recovery && replica.Executed == 0)")
         },
         {
             "equivocation-towards-a-partition",
@@ -32,9 +32,8 @@ public sealed class TrapTests(ITestOutputHelper output)
         },
         {
             "two-faulty-primaries",
-            new("nobody gives up a primary that never opens its view", "CretoAkka.Pbft/Replication/Replica.cs",
-                "else if (!InView && !_timer.IsRunning && _changes.HasQuorumFor(View))",
-                "else if (!InView && !_timer.IsRunning && _changes.HasQuorumFor(View + 1))")
+            new("nobody gives up a primary that never opens its view", "CretoAkka.Pbft/Replication/PrimaryMonitor.cs",
+                "HasQuorumFor(replica.View)", "HasQuorumFor(replica.View + 1)")
         },
         {
             "state-of-several-messages",

@@ -1,0 +1,82 @@
+using CretoAkka.Pbft.Messages;
+using CretoAkka.Pbft.Transfer;
+
+namespace CretoAkka.Pbft.Replication;
+
+/// <summary>Answers the peers that fetch committed slots, parts of the state, batches or VIEW-CHANGEs.</summary>
+internal sealed class FetchServer(Replica replica, Outbox outbox)
+{
+    public void OnFetchByDigest(SignedMessage signed, FetchByDigest fetch, int sender)
+    {
+        if (!signed.IsValid(replica.Verifier))
+            outbox.Reject(signed, RejectReason.BadSignature);
+        else if (outbox.MayAnswer(signed, sender))
+            Answer(fetch);
+    }
+
+    private void Answer(FetchByDigest fetch)
+    {
+        var budget = new AnswerBudget(replica.Settings, fetch.TakesHalves ? StateTransfer.AnswerBytes : 0);
+        var found = false;
+        foreach (var answer in fetch.Digests.SelectMany(digest => Find(digest, fetch.TakesHalves)))
+        {
+            found = true;
+            if (!budget.TryTake(answer))
+                break;
+            outbox.SendTo(fetch.Sender, answer);
+        }
+
+        // The requested state may have been discarded. Point the requester to our latest stable checkpoint.
+        if (!found && replica.StableCheckpoint > 0)
+            outbox.SendTo(fetch.Sender, outbox.Sign(new Stable(replica.Id, 0, replica.Checkpoints.Proof)));
+    }
+
+    private IEnumerable<SignedMessage> Find(Digest digest, bool takesHalves)
+    {
+        if (replica.Checkpoints.FindPart(digest) is { } part)
+            return takesHalves && part.Length > MessageLimits.Bulk
+                ? Halve(digest, part)
+                : [outbox.Sign(new StateChunk(replica.Id, part))];
+        if (replica.Reproposals.FindBatch(digest) is { } batch)
+            return [outbox.Sign(new FetchedBatch(replica.Id, batch))];
+        return replica.Views.FindViewChange(digest) is { } change ? [change] : [];
+    }
+
+    private IEnumerable<SignedMessage> Halve(Digest digest, Bytes part)
+    {
+        var middle = part.Length / 2;
+        yield return outbox.Sign(new StateHalf(replica.Id, digest, IsSecond: false, Bytes.Of(part.Span[..middle])));
+        yield return outbox.Sign(new StateHalf(replica.Id, digest, IsSecond: true, Bytes.Of(part.Span[middle..])));
+    }
+
+    public void OnFetch(SignedMessage signed, Fetch fetch, int sender)
+    {
+        if (!signed.IsValid(replica.Verifier))
+            outbox.Reject(signed, RejectReason.BadSignature);
+        else if (outbox.MayAnswer(signed, sender))
+            Answer(fetch);
+    }
+
+    private void Answer(Fetch fetch)
+    {
+        // Offer the checkpoint instead if the certificates were discarded, or if the state is a single part.
+        if (fetch.First <= replica.StableCheckpoint
+            && (replica.Checkpoints.IsStateSmall || replica.Log.Past(fetch.First) is null))
+        {
+            if (replica.StableCheckpoint > 0)
+                outbox.SendTo(fetch.Sender, outbox.Sign(new Stable(replica.Id, 0, replica.Checkpoints.Proof)));
+            return;
+        }
+
+        var budget = new AnswerBudget(replica.Settings);
+        for (var sequence = fetch.First; sequence <= fetch.Last; sequence++)
+        {
+            if ((replica.Log.Logged(sequence) ?? replica.Log.Past(sequence)) is not { } slot)
+                return;
+            var answer = outbox.Sign(new Committed(replica.Id, slot));
+            if (!budget.TryTake(answer))
+                return;
+            outbox.SendTo(fetch.Sender, answer);
+        }
+    }
+}
