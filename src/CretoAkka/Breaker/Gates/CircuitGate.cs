@@ -15,7 +15,8 @@ namespace CretoAkka.Gates;
 /// Every input is handled in the same order: take the lock, apply elapsed time, add the successes that were counted
 /// without the lock, step the state machine, publish the new state, and notify the actor. The actor is notified under
 /// the lock, so its mailbox receives the changes in order. Three paths take no lock: admitting a call to a closed
-/// circuit, counting its success, and rejecting a call before the open period ends.
+/// circuit, counting its success, and rejecting a call before the open period ends. The caller of a method whose name
+/// ends in <c>Locked</c> must hold the lock. Every other method takes the lock itself if it needs it.
 /// </remarks>
 internal sealed class CircuitGate
 {
@@ -133,7 +134,7 @@ internal sealed class CircuitGate
     public CircuitStats Stats()
     {
         lock (_lock)
-            return StatsLocked(AdvanceTime());
+            return StatsLocked(AdvanceTimeLocked());
     }
 
     /// <summary>
@@ -144,8 +145,8 @@ internal sealed class CircuitGate
     {
         lock (_lock)
         {
-            var now = AdvanceTime();
-            return Commit(_circuit.Step(input, now, _policy), now);
+            var now = AdvanceTimeLocked();
+            return CommitLocked(_circuit.Step(input, now, _policy), now);
         }
     }
 
@@ -155,17 +156,17 @@ internal sealed class CircuitGate
     {
         lock (_lock)
         {
-            var now = AdvanceTime();
+            var now = AdvanceTimeLocked();
             LatestProbe.Record(Outcome.Success, now);
             if (generation == _circuit.Generation)
-                Answer(now);
+                AnswerLocked(now);
         }
     }
 
-    private void Answer(TimeSpan now)
+    private void AnswerLocked(TimeSpan now)
     {
         var wait = _circuit.OpenedBy == OutcomeSource.Calls ? _recovery.Interval : TimeSpan.Zero;
-        Commit(_circuit.Step(CircuitInput.Answer(_circuit.Generation, wait), now, _policy), now);
+        CommitLocked(_circuit.Step(CircuitInput.Answer(_circuit.Generation, wait), now, _policy), now);
     }
 
     /// <summary>
@@ -183,13 +184,13 @@ internal sealed class CircuitGate
     {
         lock (_lock)
         {
-            var now = AdvanceTime();
-            var reply = Commit(_circuit.Step(CircuitInput.Reset(), now, _policy), now);
+            var now = AdvanceTimeLocked();
+            var reply = CommitLocked(_circuit.Step(CircuitInput.Reset(), now, _policy), now);
             if (reply == CircuitReply.Recorded)
             {
                 _average = default;
                 LatestProbe.Record(Outcome.Success, now);
-                Tell(new TripsForgotten(Peer.Id));
+                TellLocked(new TripsForgotten(Peer.Id));
             }
             return reply;
         }
@@ -202,7 +203,7 @@ internal sealed class CircuitGate
         {
             lock (_lock)
             {
-                AdvanceTime();
+                AdvanceTimeLocked();
                 return _average;
             }
         }
@@ -215,19 +216,19 @@ internal sealed class CircuitGate
     {
         lock (_lock)
         {
-            var now = AdvanceTime();
-            Commit(RenewalStep(now), now, renewed: true);
+            var now = AdvanceTimeLocked();
+            CommitLocked(RenewalStepLocked(now), now, renewed: true);
         }
     }
 
     // Returns the step that renews the circuit. The old generation's successes must all be flushed before it ends, but
     // other threads count successes without the lock. Sealing the counter stops them. If a success was counted between
     // the flush and the seal, TrySeal fails and the loop flushes again.
-    private CircuitStep RenewalStep(TimeSpan now)
+    private CircuitStep RenewalStepLocked(TimeSpan now)
     {
         while (true)
         {
-            var seen = FlushSuccesses(now);
+            var seen = FlushSuccessesLocked(now);
             var step = _circuit.Step(CircuitInput.Renew(), now, _policy);
             if (step.Next.Generation == _circuit.Generation || _published.Counter.TrySeal(seen))
                 return step;
@@ -305,7 +306,7 @@ internal sealed class CircuitGate
     {
         lock (_lock)
         {
-            var now = AdvanceTime();
+            var now = AdvanceTimeLocked();
             return _recovery.NeedsCalls(_circuit) && (_circuit.State == CircuitState.Open
                 ? _recovery.IsLastResort(_circuit, now) || _recovery.EarlyProbeAt(_circuit) <= now
                 : _circuit.ProbesInFlight < _policy.HalfOpenMaxCalls && _probes?.Allows(_circuit, now) is not false);
@@ -325,10 +326,10 @@ internal sealed class CircuitGate
     {
         lock (_lock)
         {
-            var probes = AdvanceToCall(out var entered);
+            var probes = AdvanceToCallLocked(out var entered);
             var call = CircuitInput.Admit(timeout) with { HasOwnDeadline = true };
             var isAdmitted = (probes is null || (probes.Allows(_circuit, now) && !_recovery.IsDraining))
-                && Commit(_circuit.Step(call, entered, _policy), entered) == CircuitReply.Admitted;
+                && CommitLocked(_circuit.Step(call, entered, _policy), entered) == CircuitReply.Admitted;
             admission = new(_circuit.Generation, _circuit.State == CircuitState.Closed ? _published.Counter : null);
             if (!isAdmitted)
             {
@@ -349,7 +350,7 @@ internal sealed class CircuitGate
             return null;
         lock (_lock)
         {
-            var probes = AdvanceToCall(out var now);
+            var probes = AdvanceToCallLocked(out var now);
             var isAllowed =
                 probes is null ? _circuit.AdmitsFreely : probes.Allows(_circuit, now) && !_recovery.IsDraining;
             if (isAllowed && (call is null || probes?.TryAddLong(call.Value, _policy.HalfOpenMaxCalls) is not false))
@@ -367,19 +368,19 @@ internal sealed class CircuitGate
     {
         lock (_lock)
         {
-            AdvanceToCall(out var now);
+            AdvanceToCallLocked(out var now);
             return now;
         }
     }
 
     // Applies the transitions that are due when a call comes. Returns the probes if the circuit is then half-open.
-    private CallProbes? AdvanceToCall(out TimeSpan now)
+    private CallProbes? AdvanceToCallLocked(out TimeSpan now)
     {
-        now = AdvanceTime();
+        now = AdvanceTimeLocked();
         if (_recovery.IsLastResort(_circuit, now))
-            Commit(_circuit.Step(CircuitInput.LastResort(), now, _policy), now);
+            CommitLocked(_circuit.Step(CircuitInput.LastResort(), now, _policy), now);
         else if (_recovery.EarlyProbeAt(_circuit) <= now)
-            Commit(_circuit.Step(CircuitInput.EarlyProbe(), now, _policy), now);
+            CommitLocked(_circuit.Step(CircuitInput.EarlyProbe(), now, _policy), now);
         return _circuit.State == CircuitState.HalfOpen ? _probes ??= new(_recovery.Interval, _lock) : null;
     }
 
@@ -404,7 +405,7 @@ internal sealed class CircuitGate
     {
         lock (_lock)
         {
-            var now = AdvanceTime();
+            var now = AdvanceTimeLocked();
             if (report.Source == OutcomeSource.Session)
                 LatestProbe.Record(report.Outcome, now);
             else if (report.Permit == _circuit.Generation)
@@ -413,22 +414,22 @@ internal sealed class CircuitGate
                 _probes?.RemoveLong(began);
             return report switch
             {
-                { Source: OutcomeSource.Bulk } => JudgeBulk(report, now),
-                { Source: OutcomeSource.Session, Permit: null } => JudgeCheck(report, now),
+                { Source: OutcomeSource.Bulk } => JudgeBulkLocked(report, now),
+                { Source: OutcomeSource.Session, Permit: null } => JudgeCheckLocked(report, now),
                 { Outcome: Outcome.Neutral, Permit: null } => CompletionReply.Recorded,
-                _ => Judge(report, now),
+                _ => JudgeLocked(report, now),
             };
         }
     }
 
-    private CompletionReply Judge(OutcomeReport report, TimeSpan now)
+    private CompletionReply JudgeLocked(OutcomeReport report, TimeSpan now)
     {
         var isClosed = _circuit.AdmitsFreely && (report.Permit ?? _circuit.Generation) == _circuit.Generation;
         var isProbe = _circuit.State == CircuitState.HalfOpen;
         if (report.IsSlow && (isProbe || (isClosed && _windows.TripsBySlowCall(_circuit.Mode, now))))
             report = report with { Outcome = Outcome.Failure, Cause = FailureCause.Slow };
         if (isClosed && report.Outcome == Outcome.Failure)
-            return FailClosed(report, now);
+            return FailClosedLocked(report, now);
         if (isClosed && report.Outcome == Outcome.Success)
         {
             _windows.Succeed(report, now);
@@ -436,27 +437,27 @@ internal sealed class CircuitGate
         }
         if (report is { Outcome: Outcome.Success, Permit: null } && _circuit.State == CircuitState.Open
             && Peer is { TakesMessages: true, HasSession: false })
-            Tell(new SuccessWhileOpen(Peer.Id)); // The peer is not pinged, so no ping can detect its recovery.
-        return Settle(_circuit.Step(report.ToInput(now), now, _policy), report, now);
+            TellLocked(new SuccessWhileOpen(Peer.Id)); // The peer is not pinged, so no ping can detect its recovery.
+        return SettleLocked(_circuit.Step(report.ToInput(now), now, _policy), report, now);
     }
 
     // A health check without a permit can end the open period and probe the circuit, but never opens a closed circuit.
-    private CompletionReply JudgeCheck(in OutcomeReport check, TimeSpan now)
+    private CompletionReply JudgeCheckLocked(in OutcomeReport check, TimeSpan now)
     {
         if (check.Admission?.Generation != _circuit.Generation)
             return CompletionReply.Stale;
         if (check.Outcome == Outcome.Success)
-            Answer(now);
+            AnswerLocked(now);
         var isProbe = check.Outcome == Outcome.Success
             || (check.Outcome == Outcome.Failure && _recovery.IsDraining && _circuit.ProbesInFlight == 0);
-        return isProbe && _circuit.State == CircuitState.HalfOpen ? Judge(check, now) : CompletionReply.Recorded;
+        return isProbe && _circuit.State == CircuitState.HalfOpen ? JudgeLocked(check, now) : CompletionReply.Recorded;
     }
 
     // Bulk messages only have a run of failures of their own, and appear in no window or total.
-    private CompletionReply JudgeBulk(in OutcomeReport report, TimeSpan now)
+    private CompletionReply JudgeBulkLocked(in OutcomeReport report, TimeSpan now)
     {
         var current = report with { Admission = new(_circuit.Generation, Counter: null) };
-        Commit(_circuit.Step(current.ToInput(now), now, _policy), now);
+        CommitLocked(_circuit.Step(current.ToInput(now), now, _policy), now);
         return CompletionReply.Recorded;
     }
 
@@ -471,10 +472,10 @@ internal sealed class CircuitGate
         var isCounted = counter.TryCount(out var isBusy, stripe);
         return isCounted && !isBusy && !published.Circuit.IsSuspected
             ? CompletionReply.Recorded
-            : CountSuccessLocked(counter, isCounted, isBusy);
+            : CountSuccessSlowly(counter, isCounted, isBusy);
     }
 
-    private CompletionReply CountSuccessLocked(GenerationCounter counter, bool isCounted, bool isBusy)
+    private CompletionReply CountSuccessSlowly(GenerationCounter counter, bool isCounted, bool isBusy)
     {
         lock (_lock)
         {
@@ -486,36 +487,36 @@ internal sealed class CircuitGate
             if (isBusy)
                 counter.Stripe();
             if (_circuit.IsSuspected)
-                AdvanceTime(); // May clear the suspicion. Do it now, because other gates read it without a lock.
+                AdvanceTimeLocked(); // May clear the suspicion. Do it now, because other gates read it without a lock.
         }
         return CompletionReply.Recorded;
     }
 
     // The decision to open depends on the number of successes so far. If another thread counts a success while the
     // decision is being made, sealing the counter fails and the loop decides again.
-    private CompletionReply FailClosed(in OutcomeReport report, TimeSpan now)
+    private CompletionReply FailClosedLocked(in OutcomeReport report, TimeSpan now)
     {
         var (input, window) = (report.ToInput(now), _windows.OfFailure(report));
         while (true)
         {
-            var seen = FlushSuccesses(now);
+            var seen = FlushSuccessesLocked(now);
             var failure = window?.WouldTrip(now) is true ? input.WithRateExceeded() : input;
             var average = _circuit.Mode == CircuitMode.Off ? _average : _average.Fail();
-            var step = StepWithinBudget(failure, IsolationRank.Open, average, now, out var refusal);
-            if (LeavesClosed(step) && !_published.Counter.TrySeal(seen))
+            var step = StepWithinBudgetLocked(failure, IsolationRank.Open, average, now, out var refusal);
+            if (LeavesClosedLocked(step) && !_published.Counter.TrySeal(seen))
             {
                 _lease.Release();
                 continue;
             }
             _average = average;
-            RecordInWindow(window, step, now);
-            var reply = Settle(step, report, now);
-            NotifyRefusal(refusal, step.Observed, now);
+            RecordInWindowLocked(window, step, now);
+            var reply = SettleLocked(step, report, now);
+            NotifyRefusalLocked(refusal, step.Observed, now);
             return reply;
         }
     }
 
-    private void RecordInWindow(OutcomeWindow? window, in CircuitStep step, TimeSpan now)
+    private void RecordInWindowLocked(OutcomeWindow? window, in CircuitStep step, TimeSpan now)
     {
         // The circuit ignores a failure, and the step changes nothing, if the mode is Off or if ObserveOnly is
         // simulating an open period. An ignored failure is not added to the window either.
@@ -525,7 +526,7 @@ internal sealed class CircuitGate
             window?.Clear(); // Otherwise each further failure would announce the same trip again.
     }
 
-    private CompletionReply Settle(in CircuitStep step, in OutcomeReport report, TimeSpan now)
+    private CompletionReply SettleLocked(in CircuitStep step, in OutcomeReport report, TimeSpan now)
     {
         if (step.Reply == CircuitReply.Stale)
             _counters.IncrementStale();
@@ -533,9 +534,9 @@ internal sealed class CircuitGate
             _counters.Increment(report.Outcome, report.Cause);
         if (step.Reply != CircuitReply.Stale && _circuit.State == CircuitState.HalfOpen)
             LatestProbe.Record(report.Outcome, now);
-        Commit(step, now, error: report.Error);
+        CommitLocked(step, now, error: report.Error);
         if (report.Outcome == Outcome.Success)
-            Trust(now);
+            TrustLocked(now);
         return step.Reply == CircuitReply.Stale ? CompletionReply.Stale : CompletionReply.Recorded;
     }
 
@@ -557,15 +558,15 @@ internal sealed class CircuitGate
 
         lock (_lock)
         {
-            now = AdvanceTime();
-            var reply = Commit(_circuit.Step(CircuitInput.Admit(timeout, OutcomeSource.Session), now, _policy), now);
+            now = AdvanceTimeLocked();
+            var probe = CircuitInput.Admit(timeout, OutcomeSource.Session);
+            var reply = CommitLocked(_circuit.Step(probe, now, _policy), now);
             admission = new(_circuit.Generation, null);
             return reply == CircuitReply.Admitted;
         }
     }
 
-    // Isolation. A circuit may leave Closed only if the node's isolation budget has a slot for it. All methods of this
-    // section run under the lock.
+    // Isolation. A circuit may leave Closed only if the node's isolation budget has a slot for it.
 
     /// <summary>Forces the circuit open, on an operator's command.</summary>
     /// <param name="duration">How long the circuit stays open. Null keeps it open until it is reset.</param>
@@ -573,7 +574,7 @@ internal sealed class CircuitGate
     public CircuitReply ForceOpen(TimeSpan? duration, bool isOverride)
     {
         lock (_lock)
-            return Isolate(CircuitInput.ForceOpen(duration), IsolationRank.ForcedOpen, isOverride);
+            return IsolateLocked(CircuitInput.ForceOpen(duration), IsolationRank.ForcedOpen, isOverride);
     }
 
     /// <summary>
@@ -582,7 +583,7 @@ internal sealed class CircuitGate
     public CircuitReply Quarantine()
     {
         lock (_lock)
-            return Isolate(CircuitInput.Quarantine(), IsolationRank.Quarantined, isOverride: false);
+            return IsolateLocked(CircuitInput.Quarantine(), IsolationRank.Quarantined, isOverride: false);
     }
 
     /// <summary>
@@ -594,8 +595,8 @@ internal sealed class CircuitGate
         lock (_lock)
         {
             _lease.Forgive();
-            var now = AdvanceTime();
-            return Commit(_circuit.Step(CircuitInput.ReleaseQuarantine(), now, _policy), now);
+            var now = AdvanceTimeLocked();
+            return CommitLocked(_circuit.Step(CircuitInput.ReleaseQuarantine(), now, _policy), now);
         }
     }
 
@@ -607,10 +608,10 @@ internal sealed class CircuitGate
     {
         lock (_lock)
         {
-            var now = AdvanceTime();
+            var now = AdvanceTimeLocked();
             if (!_lease.Holds(holder))
                 return false;
-            Commit(_circuit.Step(CircuitInput.Evict(), now, _policy), now);
+            CommitLocked(_circuit.Step(CircuitInput.Evict(), now, _policy), now);
             if (_circuit.State != CircuitState.Closed)
                 return false;
             _lease.Release(holder);
@@ -618,18 +619,18 @@ internal sealed class CircuitGate
         }
     }
 
-    private CircuitReply Isolate(in CircuitInput input, IsolationRank rank, bool isOverride)
+    private CircuitReply IsolateLocked(in CircuitInput input, IsolationRank rank, bool isOverride)
     {
-        var now = AdvanceTime();
-        var step = StepWithinBudget(input, rank, _average, now, out var refusal, isOverride);
-        var reply = Commit(step, now);
-        NotifyRefusal(refusal, TransitionCause.None, now);
+        var now = AdvanceTimeLocked();
+        var step = StepWithinBudgetLocked(input, rank, _average, now, out var refusal, isOverride);
+        var reply = CommitLocked(step, now);
+        NotifyRefusalLocked(refusal, TransitionCause.None, now);
         return reply;
     }
 
     // Returns the step for an input. A step that leaves Closed acquires a budget slot here. Without a free slot, the
     // circuit stays closed.
-    private CircuitStep StepWithinBudget(
+    private CircuitStep StepWithinBudgetLocked(
         in CircuitInput input,
         IsolationRank rank,
         OutcomeAverage average,
@@ -639,7 +640,7 @@ internal sealed class CircuitGate
     {
         refusal = IsolationRefusal.None;
         var step = _circuit.Step(input, now, _policy);
-        if (!LeavesClosed(step))
+        if (!LeavesClosedLocked(step))
             return step;
         if (!_circuit.IsSuspected)
             _lastRefusal = IsolationRefusal.None;
@@ -647,15 +648,15 @@ internal sealed class CircuitGate
         return refusal == IsolationRefusal.None ? step : _circuit.Step(input.Declined(), now, _policy);
     }
 
-    private bool LeavesClosed(in CircuitStep step) =>
+    private bool LeavesClosedLocked(in CircuitStep step) =>
         _circuit.State == CircuitState.Closed && step.Next.State != CircuitState.Closed;
 
-    private void NotifyRefusal(IsolationRefusal refusal, TransitionCause cause, TimeSpan now)
+    private void NotifyRefusalLocked(IsolationRefusal refusal, TransitionCause cause, TimeSpan now)
     {
         if (refusal == IsolationRefusal.None)
             return;
         _counters.Increment(refusal);
-        Tell(new TripRefused(Peer.Id, cause, refusal, StatsLocked(now))
+        TellLocked(new TripRefused(Peer.Id, cause, refusal, StatsLocked(now))
         {
             IsRepeated = refusal == _lastRefusal,
             IsExpected = refusal == IsolationRefusal.LocalIsolation && _lease.IsAwaitingMembers,
@@ -664,10 +665,10 @@ internal sealed class CircuitGate
     }
 
     // Clears the suspicion once the peer's average has recovered, unless the peer is proven faulty.
-    private void Trust(TimeSpan now)
+    private void TrustLocked(TimeSpan now)
     {
         if (_circuit.IsSuspected && _average.Value < IsolationPolicy.TrustBelow && !_lease.IsCharged)
-            Commit(_circuit.Step(CircuitInput.Trust(), now, _policy), now);
+            CommitLocked(_circuit.Step(CircuitInput.Trust(), now, _policy), now);
     }
 
     // Settings that change while the circuit is in use.
@@ -686,15 +687,15 @@ internal sealed class CircuitGate
     {
         lock (_lock)
         {
-            var (now, before) = (AdvanceTime(), Peer.Settings);
+            var (now, before) = (AdvanceTimeLocked(), Peer.Settings);
             if (settings == before)
                 return false;
             _windows.ApplySettings(before, settings);
             Peer.Settings = settings;
             _policy = settings.Circuit;
             if (_policy.Mode != before.Circuit.Mode)
-                Commit(_circuit.Step(CircuitInput.SetMode(_policy.Mode), now, _policy), now);
-            Tell(new SettingsApplied(this, before, settings, isOneOfMany));
+                CommitLocked(_circuit.Step(CircuitInput.SetMode(_policy.Mode), now, _policy), now);
+            TellLocked(new SettingsApplied(this, before, settings, isOneOfMany));
             return true;
         }
     }
@@ -713,7 +714,7 @@ internal sealed class CircuitGate
     {
         lock (_lock)
         {
-            AdvanceTime();
+            AdvanceTimeLocked();
             _lease.Retire();
             return new(_circuit, _average, _outage) { HadAddress = Peer.TakesMessages || Peer.HadAddress };
         }
@@ -724,13 +725,13 @@ internal sealed class CircuitGate
     {
         lock (_lock)
         {
-            var now = AdvanceTime();
+            var now = AdvanceTimeLocked();
             _average = record.Average;
             _outage = record.Outage;
             var opens = record.Circuit is { Mode: CircuitMode.Automatic, State: not CircuitState.Closed }
                 && _circuit is { Mode: CircuitMode.Automatic, State: CircuitState.Closed };
             var mayOpen = opens && _lease.TryAcquire(IsolationRank.Open, _average, now) == IsolationRefusal.None;
-            Commit(new(_circuit.Recall(record.Circuit, now, _policy, mayOpen), CircuitReply.Recorded), now);
+            CommitLocked(new(_circuit.Recall(record.Circuit, now, _policy, mayOpen), CircuitReply.Recorded), now);
             _outage = _outage.After(_circuit, _circuit, TransitionCause.Recalled, now);
         }
     }
@@ -745,9 +746,9 @@ internal sealed class CircuitGate
     {
         lock (_lock)
         {
-            var now = AdvanceTime();
+            var now = AdvanceTimeLocked();
             Peer.Actor = actor;
-            var missed = announced == _circuit.State ? null : TransitionFrom(announced, _circuit, now);
+            var missed = announced == _circuit.State ? null : TransitionFromLocked(announced, _circuit, now);
             actor.Tell(new ActorAttached(missed), ActorRefs.NoSender);
         }
     }
@@ -756,7 +757,7 @@ internal sealed class CircuitGate
     public PeerFacts MetricsSnapshot()
     {
         lock (_lock)
-            return _counters.MetricsSnapshot(StatsLocked(AdvanceTime()), CallTimeout) with
+            return _counters.MetricsSnapshot(StatsLocked(AdvanceTimeLocked()), CallTimeout) with
             {
                 IsClient = IsClient,
                 NextCallTimeout = NextCallTimeout,
@@ -771,21 +772,21 @@ internal sealed class CircuitGate
             _counters.Increment(kind);
     }
 
-    // The first and last steps of every input: apply elapsed time, and publish the result. Both run under the lock.
+    // The first and last steps of every input: apply elapsed time, and publish the result.
 
-    private TimeSpan AdvanceTime()
+    private TimeSpan AdvanceTimeLocked()
     {
         var now = _clock.Now;
         if (_circuit.Deadline <= now && _recovery.KeepsOpenUntil(_circuit, now) is { } until && until > now)
-            Commit(new(_circuit.OpenUntil(until), CircuitReply.None), now);
+            CommitLocked(new(_circuit.OpenUntil(until), CircuitReply.None), now);
         for (var next = _circuit.Elapse(now, _policy); next != _circuit; next = _circuit.Elapse(now, _policy))
-            Commit(new(next, CircuitReply.None), now);
-        FlushSuccesses(now);
-        Trust(now);
+            CommitLocked(new(next, CircuitReply.None), now);
+        FlushSuccessesLocked(now);
+        TrustLocked(now);
         return now;
     }
 
-    private long FlushSuccesses(TimeSpan now)
+    private long FlushSuccessesLocked(TimeSpan now)
     {
         var seen = _published.Counter.Count;
         var fresh = seen - _flushed;
@@ -802,11 +803,12 @@ internal sealed class CircuitGate
         return seen;
     }
 
-    private CircuitReply Commit(in CircuitStep step, TimeSpan now, bool renewed = false, CallError error = default)
+    private CircuitReply CommitLocked(
+        in CircuitStep step, TimeSpan now, bool renewed = false, CallError error = default)
     {
         var (before, after) = (_circuit, step.Next);
         if (step.Observed != TransitionCause.None && after.Mode == CircuitMode.ObserveOnly)
-            Tell(new TripNotTaken(Peer.Id, step.Observed, StatsLocked(now)));
+            TellLocked(new TripNotTaken(Peer.Id, step.Observed, StatsLocked(now)));
         if (ReferenceEquals(before, after))
             return step.Reply;
 
@@ -818,18 +820,18 @@ internal sealed class CircuitGate
         if (before.Generation == after.Generation)
             _published.Circuit = after;
         else
-            StartGeneration(before, after, now, renewed, error);
+            StartGenerationLocked(before, after, now, renewed, error);
         _lease.Update(before, after, now);
         if (before.Deadline != after.Deadline)
-            Tell(new DeadlineMoved(Peer.Id));
+            TellLocked(new DeadlineMoved(Peer.Id));
         if (hasRecovered && !_lease.IsCharged)
-            Tell(new SuspectRecovered(Peer.Id));
+            TellLocked(new SuspectRecovered(Peer.Id));
         return step.Reply;
     }
 
     // "renewed" is true if the generation changed only because the peer restarted or the epoch changed. The failure
     // windows then keep their outcomes.
-    private void StartGeneration(Circuit before, Circuit after, TimeSpan now, bool renewed, CallError error)
+    private void StartGenerationLocked(Circuit before, Circuit after, TimeSpan now, bool renewed, CallError error)
     {
         _published.Counter.Seal();
         _counters.AddSuccesses(_published.Counter.Count - _flushed);
@@ -839,28 +841,28 @@ internal sealed class CircuitGate
         if (after is { State: CircuitState.Open, Mode: CircuitMode.Automatic } && before.State != CircuitState.Open)
             Peer.Liveness.OnTripped(now);
         if (after is { State: CircuitState.Closed, IsSuspected: false } && before.State != CircuitState.Closed)
-            BeginRecovery();
+            BeginRecoveryLocked();
 
         _published = new(after);
         if (after is { State: CircuitState.Closed, Mode: CircuitMode.Automatic } && _lease.IsCharged)
-            Tell(new EvidenceStands(Peer.Id));
+            TellLocked(new EvidenceStands(Peer.Id));
         if (before.State != after.State)
             _counters.Increment(before.State, after.State);
         if (before.State != after.State || before.Mode != after.Mode)
-            Tell(TransitionFrom(before.State, after, now) with { Error = error.Read() });
+            TellLocked(TransitionFromLocked(before.State, after, now) with { Error = error.Read() });
     }
 
-    private void BeginRecovery()
+    private void BeginRecoveryLocked()
     {
         Latency.Calls.BeginRecovery();
         foreach (var kind in Kinds.All)
             kind.Calls.BeginRecovery();
     }
 
-    private CircuitTransition TransitionFrom(CircuitState before, Circuit after, TimeSpan now) => new(
+    private CircuitTransition TransitionFromLocked(CircuitState before, Circuit after, TimeSpan now) => new(
         Peer.Id, before, after.State, after.Cause, after.LastFailure, StatsLocked(now));
 
-    private void Tell(IGateNotice notice)
+    private void TellLocked(IGateNotice notice)
     {
         if (!_lease.IsRetired)
             _notify?.Invoke(this, notice);
