@@ -132,7 +132,7 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
     /// Returns the frames that need not wait for the rate limit, because it is the peer's target that has opened the
     /// circuit and not the link. Returns null if there are none.
     /// </summary>
-    public virtual List<LinkFrame<TItem>>? BuildPastTarget(TimeSpan now) => null;
+    public virtual List<LinkFrame<TItem>>? BuildUnthrottled(TimeSpan now) => null;
 
     /// <summary>Returns the frames that leave because of <see cref="LinkCircuit.SendsForCalls"/>, or null.</summary>
     public virtual List<LinkFrame<TItem>>? BuildForCalls(TimeSpan now) => null;

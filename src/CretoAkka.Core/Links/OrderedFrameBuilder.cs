@@ -199,7 +199,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     // The target may await a reply, and the circuit stays open until it has it. The reply is either in the bypass, or
     // among the messages that a stream has begun to send.
-    public override List<LinkFrame<TItem>>? BuildPastTarget(TimeSpan now)
+    public override List<LinkFrame<TItem>>? BuildUnthrottled(TimeSpan now)
     {
         if (_picker.IsFlushing)
             return Build(int.MaxValue, now);

@@ -540,7 +540,7 @@ public sealed class OutboundLink<TItem, TPermit>
 
     // Returns the frames that need not wait for the rate limit of a circuit that is not closed.
     private List<LinkFrame<TItem>>? BuildUnlimited(FrameBuilder<TItem> session, TimeSpan now) =>
-        (_circuit.SendsForCalls ? session.BuildForCalls(now) : null) ?? session.BuildPastTarget(now);
+        (_circuit.SendsForCalls ? session.BuildForCalls(now) : null) ?? session.BuildUnthrottled(now);
 
     // Pings the peer until it has answered. From then on, sends as many frames as the window allows.
     private void AdvanceClosed(TimeSpan now)

@@ -31,7 +31,7 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
 
     // Segments below _first that the target has not confirmed yet, in order.
     private List<Overtaken<TItem>>? _open;
-    private OvertakenRoom _openRoom;
+    private OvertakenLoad _overtakenLoad;
     private WindowProbe _probe;
 
     // For each class, the latest sequence number of a reply to an actor. The stream may carry those of other classes.
@@ -107,9 +107,9 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     /// <summary>The bytes that were sent and are not known to have arrived.</summary>
     public long BytesInTransit => PositionOf(_next) - PositionOf(_received + 1);
 
-    public long BytesInFlight => BytesInLink + _openRoom.Bytes;
+    public long BytesInFlight => BytesInLink + _overtakenLoad.Bytes;
 
-    public int SegmentsInFlight => (int)(_next - _first) + _openRoom.Segments;
+    public int SegmentsInFlight => (int)(_next - _first) + _overtakenLoad.Segments;
 
     /// <summary>
     /// The lowest sequence number whose message is still in flight, or the next number to assign if no message is in
@@ -301,7 +301,7 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
                 ended = (ended.Segments + 1, ended.Bytes + segment.Bytes);
         }
         if (_open is not null)
-            _openRoom.Update(_open, policy, now);
+            _overtakenLoad.Update(_open, policy, now);
         if (ended.Segments > 0)
             _probe.OnProgress();
         return ended;
@@ -371,7 +371,7 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
             var (number, segment, since) = open[i];
             var status = number <= through ? exceptions.StatusOf(number) : DeliveryStatus.Open;
             if (status == DeliveryStatus.Delivered)
-                _openRoom.OnConfirmed(since, now);
+                _overtakenLoad.OnConfirmed(since, now);
             if (status == DeliveryStatus.Delivered && segment.IsWanted)
                 Confirmations++;
             if (TrySettle(segment, status, settle))

@@ -24,11 +24,11 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
 var builder = WebApplication.CreateSlimBuilder(args);
-var given = builder.Configuration;
-var self = new Uri($"http://127.0.0.1:{given["port"] ?? "5001"}");
-var members = (given["ports"] ?? "5001,5002,5003").Split(',').Select(p => new Uri($"http://127.0.0.1:{p}")).ToList();
-var data = given["data"] ?? Path.Combine(Path.GetTempPath(), $"raft-node-{self.Port}");
-var hasCircuits = given.GetValue("circuits", true);
+var flags = builder.Configuration;
+var self = new Uri($"http://127.0.0.1:{flags["port"] ?? "5001"}");
+var members = (flags["ports"] ?? "5001,5002,5003").Split(',').Select(p => new Uri($"http://127.0.0.1:{p}")).ToList();
+var data = flags["data"] ?? Path.Combine(Path.GetTempPath(), $"raft-node-{self.Port}");
+var hasCircuits = flags.GetValue("circuits", true);
 
 builder.Logging.SetMinimumLevel(LogLevel.Error);
 builder.Services.AddSingleton(new DirectoryInfo(Path.Combine(data, "snapshots")));
@@ -38,7 +38,7 @@ builder.JoinCluster((raft, _, _) =>
 {
     (raft.PublicEndPoint, raft.ColdStart, raft.ClientHandlerName) = (self, false, "raft");
     (raft.LowerElectionTimeout, raft.UpperElectionTimeout, raft.HeartbeatThreshold) = (1000, 2000, 0.1);
-    if (given.GetValue<TimeSpan?>("timeout") is { } timeout) // A snapshot must arrive within it. The default is 1 s.
+    if (flags.GetValue<TimeSpan?>("timeout") is { } timeout) // A snapshot must arrive within it. The default is 1 s.
         (raft.RpcTimeout, raft.RequestTimeout) = (timeout, timeout);
 });
 var client = builder.Services.AddHttpClient("raft");

@@ -84,7 +84,7 @@ internal sealed class GateWorld
         CircuitTransition t => $"{t.Peer}: {t.From} to {t.To}, {t.Cause}, {t.LastFailure}",
         TripNotTaken t => $"{t.Peer}: would have opened, {t.Cause}",
         TripRefused t => $"{t.Peer}: may not open, {t.Cause}, {t.Refusal}",
-        EvidenceStands => $"{notice.Peer}: evidence stands",
+        QuarantineWanted => $"{notice.Peer}: evidence stands",
         SettingsApplied => $"{notice.Peer}: other settings",
         DeadlineMoved => $"{notice.Peer}: deadline",
         TripsForgotten => $"{notice.Peer}: trips forgotten",

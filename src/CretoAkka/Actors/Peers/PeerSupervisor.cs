@@ -51,7 +51,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         (_commands, _peers, _quorum, _node) = (commands, peers, quorum, node);
         _names = new(peers, node);
         Receive<SessionProtocol.IInbound>(HandleInbound);
-        Receive<EvidenceStands>(_ => quorum.QuarantineCharged());
+        Receive<QuarantineWanted>(_ => quorum.QuarantineCharged());
         Receive<BudgetFreed>(_ => quorum.QuarantineCharged());
         Receive<IsolationChanged>(Announce);
         Receive<Tick>(_ =>

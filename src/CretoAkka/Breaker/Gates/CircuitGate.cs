@@ -845,7 +845,7 @@ internal sealed class CircuitGate
 
         _published = new(after);
         if (after is { State: CircuitState.Closed, Mode: CircuitMode.Automatic } && _lease.IsCharged)
-            TellLocked(new EvidenceStands(Peer.Id));
+            TellLocked(new QuarantineWanted(Peer.Id));
         if (before.State != after.State)
             _counters.Increment(before.State, after.State);
         if (before.State != after.State || before.Mode != after.Mode)

@@ -67,7 +67,7 @@ internal sealed record SettingsApplied(
 /// <summary>
 /// The circuit of a peer that is proven faulty has closed, so the supervisor should try to quarantine the peer.
 /// </summary>
-internal sealed record EvidenceStands(PeerId Peer) : IGateNotice;
+internal sealed record QuarantineWanted(PeerId Peer) : IGateNotice;
 
 /// <summary>An operator has reset the circuit, so earlier trips no longer cause back-off.</summary>
 internal sealed record TripsForgotten(PeerId Peer) : IGateNotice;

@@ -88,7 +88,7 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
                     + "{Key}",
                     timeout, phase.Name, $"{AkkaDefaults.Phases}.{phase.Name}.timeout");
             }
-            var time = timeout < phase.Room ? timeout : phase.Room;
+            var time = timeout < phase.MaxWait ? timeout : phase.MaxWait;
             phase.Ask(supervisor, new Begin(time));
         });
     }

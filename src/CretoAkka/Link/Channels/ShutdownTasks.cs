@@ -112,7 +112,7 @@ internal sealed class ShutdownPhase
     /// How long a task in this phase may take: less than <c>Timeout</c>, so that the task ends before Akka times the
     /// phase out.
     /// </summary>
-    public TimeSpan Room => Timeout > 2 * Margin ? Timeout - Margin : Timeout / 2;
+    public TimeSpan MaxWait => Timeout > 2 * Margin ? Timeout - Margin : Timeout / 2;
 
     /// <summary>Adds a task that sends a message to an actor, and waits until it answers or has stopped.</summary>
     public void Ask(IActorRef actor, object message) => _shutdown.AddTask(Name, actor.Path.Name, async () =>

@@ -50,8 +50,8 @@ internal sealed class CircuitLinks(ExtendedActorSystem system, PeerCircuits circ
             return false;
         var result = await circuits.TryExecuteAsync(
             replica,
-            static (call, given) => new ValueTask<RequestTaken>(
-                PrivateQuestion.AskAsync<RequestTaken>(call.From, call.At, call.What, given)),
+            static (call, cancellation) => new ValueTask<RequestTaken>(
+                PrivateQuestion.AskAsync<RequestTaken>(call.From, call.At, call.What, cancellation)),
             (From: system, At: at, What: new RequestCall(request.Bytes)));
         return result.Succeeded;
     }
@@ -104,10 +104,10 @@ internal static class PrivateQuestion
     /// <param name="system">The caller's actor system.</param>
     /// <param name="asked">The recipient.</param>
     /// <param name="question">The message to send.</param>
-    /// <param name="given">Cancels the wait.</param>
+    /// <param name="cancellation">Cancels the wait.</param>
     /// <exception cref="ArgumentException">The reply has the wrong type.</exception>
     public static async Task<TAnswer> AskAsync<TAnswer>(
-        ExtendedActorSystem system, ICanTell asked, object question, CancellationToken given)
+        ExtendedActorSystem system, ICanTell asked, object question, CancellationToken cancellation)
     {
         var answer = new TaskCompletionSource<TAnswer>(TaskCreationOptions.RunContinuationsAsynchronously);
         var provider = system.Provider;
@@ -117,7 +117,7 @@ internal static class PrivateQuestion
         try
         {
             asked.Tell(question, place);
-            return await answer.Task.WaitAsync(given);
+            return await answer.Task.WaitAsync(cancellation);
         }
         finally
         {

@@ -169,15 +169,15 @@ internal sealed class ReplyLane(LoadTarget target, int url, ChannelWriter<(int U
         _under = null;
     }
 
-    private async Task AskAsync(SignedMessage request, Uri uri, CancellationToken given)
+    private async Task AskAsync(SignedMessage request, Uri uri, CancellationToken cancellation)
     {
         try
         {
             using var content = new ByteArrayContent(request.Encoded.Span.ToArray());
-            using var answer = await target.Http.PostAsync(uri, content, given);
+            using var answer = await target.Http.PostAsync(uri, content, cancellation);
             if (!answer.IsSuccessStatusCode)
                 return;
-            var bytes = await answer.Content.ReadAsByteArrayAsync(given);
+            var bytes = await answer.Content.ReadAsByteArrayAsync(cancellation);
             if (!SignedMessage.TryDecode(bytes, out var reply, out _))
                 return;
             replies.TryWrite((url, reply));

@@ -90,7 +90,7 @@ internal sealed class ProcessCircuits
             _timeouts.BeginIncarnation(notice.Peer);
         if (notice is CircuitTransition transition && transition.From != transition.To)
             transitions.Enqueue(transition);
-        else if (notice is EvidenceStands)
+        else if (notice is QuarantineWanted)
             _mayQuarantine = true;
     }
 }

@@ -13,7 +13,7 @@ namespace CretoAkka.Core.Streams;
 /// in the link, so its bytes count against the largest size of the window, and not against the size that suits the
 /// link.
 /// </remarks>
-internal struct OvertakenRoom
+internal struct OvertakenLoad
 {
     // The stream keeps the messages of overtaken deliveries, and the receiver their numbers. So those beyond these
     // limits always take room.
