@@ -28,18 +28,18 @@ internal static class ForcedOpenTable
             "Lag: time until the slowest of the three has executed a request, 99th percentile.",
             "Round trip: between the primary and the healthy backup, past the circuits, 99th percentile.",
         ],
-        [.. Who.Select((who, place) => Executed(ways, who, place)), .. Lags(ways), Standstill(ways), GivenUp(ways)]);
+        [.. Who.Select((who, index) => Executed(ways, who, index)), .. Lags(ways), Standstill(ways), GivenUp(ways)]);
 
-    private static ResultRow Executed(ThreeWays<AgreementMeasures> ways, string who, int place)
+    private static ResultRow Executed(ThreeWays<AgreementMeasures> ways, string who, int index)
     {
         var least = (int)(MinExecuted * ways.Creto.Requests);
-        return ways.Row($"Executed by {who}", m => ResultCell.Count(m.Executed[place])) with
+        return ways.Row($"Executed by {who}", m => ResultCell.Count(m.Executed[index])) with
         {
             Bound = string.Create(CultureInfo.InvariantCulture, $">= {least} (95%); refusing 0"),
             Checks =
             [
-                new(ways.Creto.Executed[place] >= least, "the library has too few."),
-                new(ways.Naive.Executed[place] == 0, "the refusing circuit has some too, so its harm is not shown."),
+                new(ways.Creto.Executed[index] >= least, "the library has too few."),
+                new(ways.Naive.Executed[index] == 0, "the refusing circuit has some too, so its harm is not shown."),
             ],
         };
     }

@@ -28,19 +28,19 @@ public enum RecordKind : byte
 /// Immutable.
 /// </summary>
 /// <param name="Kind">The kind of record.</param>
-/// <param name="Place">
+/// <param name="Sequence">
 /// The sequence number of the slot or checkpoint. 0 for the other kinds, so there is only one record of each. A
 /// checkpoint replaces any earlier checkpoint.
 /// </param>
 /// <param name="Content">Opaque bytes of any length, to be stored unchanged.</param>
-public sealed record DurableRecord(RecordKind Kind, long Place, Bytes Content)
+public sealed record DurableRecord(RecordKind Kind, long Sequence, Bytes Content)
 {
     /// <summary>Whether a record that was written before this one may be deleted once this one is on disk.</summary>
     public bool Replaces(DurableRecord earlier) => Kind switch
     {
         RecordKind.Checkpoint => earlier.Kind == RecordKind.Checkpoint
-            || (earlier.Kind is RecordKind.Accepted or RecordKind.Prepared && earlier.Place <= Place),
-        _ => earlier.Kind == Kind && earlier.Place == Place,
+            || (earlier.Kind is RecordKind.Accepted or RecordKind.Prepared && earlier.Sequence <= Sequence),
+        _ => earlier.Kind == Kind && earlier.Sequence == Sequence,
     };
 }
 
@@ -50,7 +50,7 @@ public sealed record DurableRecord(RecordKind Kind, long Place, Bytes Content)
 /// </summary>
 public sealed class DurableState
 {
-    private readonly Dictionary<(RecordKind Kind, long Place), DurableRecord> _records = [];
+    private readonly Dictionary<(RecordKind Kind, long Sequence), DurableRecord> _records = [];
 
     /// <summary>The records, in no particular order.</summary>
     public IReadOnlyCollection<DurableRecord> Records => _records.Values;
@@ -62,6 +62,6 @@ public sealed class DurableState
             foreach (var (key, earlier) in _records)
                 if (record.Replaces(earlier))
                     _records.Remove(key);
-        _records[(record.Kind, record.Place)] = record;
+        _records[(record.Kind, record.Sequence)] = record;
     }
 }

@@ -110,14 +110,14 @@ internal static class RecordCodec
     /// <summary>Creates the exception for a record that this replica cannot have written.</summary>
     public static InvalidDataException Damaged(DurableRecord record, string why) =>
         new(string.Create(
-            CultureInfo.InvariantCulture, $"the {record.Kind} record of place {record.Place} is damaged: {why}"));
+            CultureInfo.InvariantCulture, $"the {record.Kind} record of place {record.Sequence} is damaged: {why}"));
 
     private static DurableRecord Write(
-        RecordKind kind, long place, Action<ByteWriter> content, int capacity = UsualBytes)
+        RecordKind kind, long sequence, Action<ByteWriter> content, int capacity = UsualBytes)
     {
         var writer = new ByteWriter(capacity);
         content(writer);
-        return new(kind, place, writer.Take());
+        return new(kind, sequence, writer.Take());
     }
 
     private static void End(ref ByteReader reader, DurableRecord record)

@@ -70,7 +70,7 @@ internal sealed class ClientRequests(Replica replica, Outbox outbox)
         if (request.Timestamp <= replica.Execution.State.Clients.LastTimestamp(request.Sender))
             return;
         Pending.Add(signed, request);
-        Pending.Placed(request.Sender, request.Timestamp);
+        Pending.Assigned(request.Sender, request.Timestamp);
     }
 
     // Relays only as many requests as fit in one answer. Clients resend the rest to all replicas.

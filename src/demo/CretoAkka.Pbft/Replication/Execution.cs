@@ -20,7 +20,7 @@ internal sealed class Execution(Replica replica, Outbox outbox, IStateMachine st
 
     private void Execute(CommittedSlot slot)
     {
-        outbox.Emit(new ReplicaOutput.PlaceExecuted(slot.Sequence, slot.Digest, slot.Batch.Requests.Count));
+        outbox.Emit(new ReplicaOutput.BatchExecuted(slot.Sequence, slot.Digest, slot.Batch.Requests.Count));
         State.Ordered(slot.Digest);
         foreach (var request in slot.Batch.Requests)
             Execute(slot.Sequence, (Request)request.Message);

@@ -51,7 +51,7 @@ public abstract record ReplicaOutput
     /// <param name="Sequence">The sequence number.</param>
     /// <param name="Batch">The digest of the batch.</param>
     /// <param name="Requests">How many requests follow.</param>
-    public sealed record PlaceExecuted(long Sequence, Digest Batch, int Requests) : ReplicaOutput;
+    public sealed record BatchExecuted(long Sequence, Digest Batch, int Requests) : ReplicaOutput;
 
     /// <summary>A request was executed.</summary>
     /// <param name="Sequence">The sequence number.</param>

@@ -20,7 +20,7 @@ internal sealed class Restorer(Replica replica)
             RecordKind.View => 2,
             RecordKind.Prepared => 3,
             _ => 4,
-        }).ThenBy(record => record.Place))
+        }).ThenBy(record => record.Sequence))
             Restore(record);
         CastAgain();
     }
@@ -38,10 +38,10 @@ internal sealed class Restorer(Replica replica)
             case RecordKind.View:
                 RestoreView(record);
                 break;
-            case RecordKind.Prepared when record.Place > replica.StableCheckpoint:
+            case RecordKind.Prepared when record.Sequence > replica.StableCheckpoint:
                 RestorePrepared(record);
                 break;
-            case RecordKind.Accepted when record.Place > replica.StableCheckpoint:
+            case RecordKind.Accepted when record.Sequence > replica.StableCheckpoint:
                 RestoreAccepted(record);
                 break;
         }
@@ -85,11 +85,11 @@ internal sealed class Restorer(Replica replica)
     private void RestorePrepared(DurableRecord record)
     {
         var (proof, batch) = RecordCodec.ReadPrepared(record);
-        if (proof.Sequence != record.Place || batch.Digest != proof.Digest
+        if (proof.Sequence != record.Sequence || batch.Digest != proof.Digest
             || !Certificates.IsValid(proof, replica.Group, replica.Verifier))
             throw RecordCodec.Damaged(record, "the certificate is wrong");
-        if (record.Place <= replica.Log.Last)
-            replica.Log.Open(record.Place).SetPrepared(proof, batch);
+        if (record.Sequence <= replica.Log.Last)
+            replica.Log.Open(record.Sequence).SetPrepared(proof, batch);
     }
 
     private void RestoreAccepted(DurableRecord record)
@@ -98,10 +98,10 @@ internal sealed class Restorer(Replica replica)
         if (signed?.IsValid(replica.Verifier) == false)
             throw RecordCodec.Damaged(record, "the signature is wrong");
         replica.Reproposals.KeepBatch(batch);
-        if (view != replica.View || !replica.InView || record.Place > replica.Log.Last)
+        if (view != replica.View || !replica.InView || record.Sequence > replica.Log.Last)
             return;
-        replica.Log.Open(record.Place).Accept(batch, signed);
-        replica.Requests.SkipPast(record.Place);
+        replica.Log.Open(record.Sequence).Accept(batch, signed);
+        replica.Requests.SkipPast(record.Sequence);
         foreach (var request in batch.Requests)
             replica.Requests.Know(request, (Request)request.Message);
     }

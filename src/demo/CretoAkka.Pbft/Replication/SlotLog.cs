@@ -72,10 +72,10 @@ internal sealed class SlotLog(ReplicaGroup group, int width)
     {
         Stable = sequence;
         Executed = Math.Max(Executed, sequence);
-        foreach (var old in _slots.Keys.Where(place => place <= sequence).ToList())
+        foreach (var old in _slots.Keys.Where(key => key <= sequence).ToList())
             if (_slots.Remove(old, out var slot) && slot.Certificate is { } certificate)
                 _past[old] = certificate;
-        foreach (var old in _past.Keys.Where(place => place <= sequence - width).ToList())
+        foreach (var old in _past.Keys.Where(key => key <= sequence - width).ToList())
             _past.Remove(old);
     }
 

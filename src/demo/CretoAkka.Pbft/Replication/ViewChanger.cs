@@ -228,7 +228,7 @@ internal sealed class ViewChanger(Replica replica, Outbox outbox)
         replica.Monitor.StopTimer();
         replica.Reproposals.UsePlan(NewViewPlan.Of(changes.Select(change => (ViewChange)change.Message)));
         replica.Log.EnterView(view, replica.Reproposals.Plan);
-        replica.Requests.Pending.Unplace();
+        replica.Requests.Pending.UnassignAll();
         replica.Requests.ContinueAfter(Math.Max(replica.Reproposals.Plan.Last, replica.StableCheckpoint));
         for (var i = 0; i < _candidates.Length; i++)
             if (_candidates[i]?.Message.View <= view)

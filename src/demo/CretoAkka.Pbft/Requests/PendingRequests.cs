@@ -14,7 +14,7 @@ internal sealed class PendingRequests(int capacity)
 
     private readonly SortedDictionary<long, string> _byAge = [];
     private readonly SortedDictionary<long, string> _waiting = [];
-    private readonly Dictionary<string, long> _placed = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, long> _assigned = new(StringComparer.Ordinal);
     private long _age;
 
     public int Count => _known.Count;
@@ -56,7 +56,7 @@ internal sealed class PendingRequests(int capacity)
         Remove(client);
         _known[client] = (signed, request.Timestamp, ++_age);
         _byAge[_age] = client;
-        if (!_placed.ContainsKey(client))
+        if (!_assigned.ContainsKey(client))
             _waiting[_age] = client;
     }
 
@@ -78,15 +78,15 @@ internal sealed class PendingRequests(int capacity)
         }
 
         foreach (var request in requests)
-            Placed(request.Signer, ((Request)request.Message).Timestamp);
+            Assigned(request.Signer, ((Request)request.Message).Timestamp);
         batch = new([.. requests]);
         return true;
     }
 
     /// <summary>Records that a request was assigned a sequence number.</summary>
-    public void Placed(string client, long timestamp)
+    public void Assigned(string client, long timestamp)
     {
-        _placed[client] = timestamp;
+        _assigned[client] = timestamp;
         if (_known.TryGetValue(client, out var known))
             _waiting.Remove(known.Age);
     }
@@ -94,20 +94,20 @@ internal sealed class PendingRequests(int capacity)
     /// <summary>Marks a request, and all earlier requests of its client, as executed.</summary>
     public void Executed(string client, long timestamp)
     {
-        if (_placed.TryGetValue(client, out var placed) && placed <= timestamp)
-            _placed.Remove(client);
+        if (_assigned.TryGetValue(client, out var assigned) && assigned <= timestamp)
+            _assigned.Remove(client);
         if (!_known.TryGetValue(client, out var known))
             return;
         if (known.Timestamp <= timestamp)
             Remove(client);
-        else if (!_placed.ContainsKey(client))
+        else if (!_assigned.ContainsKey(client))
             _waiting[known.Age] = client;
     }
 
     /// <summary>Clears all sequence number assignments when a new view starts.</summary>
-    public void Unplace()
+    public void UnassignAll()
     {
-        _placed.Clear();
+        _assigned.Clear();
         foreach (var (age, client) in _byAge)
             _waiting[age] = client;
     }

@@ -90,8 +90,8 @@ public sealed class SendingLabels
         Instance = view,
     };
 
-    private static string Key(MessageKind kind, long place) =>
-        string.Create(CultureInfo.InvariantCulture, $"{kind} {place}");
+    private static string Key(MessageKind kind, long sequence) =>
+        string.Create(CultureInfo.InvariantCulture, $"{kind} {sequence}");
 }
 
 /// <summary>The queueing rules for a message. By default, the message is kept and sent in order.</summary>

@@ -12,7 +12,7 @@ internal sealed class StateAssembly
 
     // The missing parts by offset, and the offsets of each part. Identical parts may occur at several offsets.
     private readonly SortedDictionary<int, Digest> _missing = [];
-    private readonly Dictionary<Digest, List<int>> _places = [];
+    private readonly Dictionary<Digest, List<int>> _positions = [];
 
     // The offsets of the pieces already assembled.
     private readonly Dictionary<Digest, int> _pieces = [];
@@ -34,7 +34,7 @@ internal sealed class StateAssembly
     /// <summary>The parts known to be missing, ordered by offset.</summary>
     public IEnumerable<Digest> Missing => _missing.Values;
 
-    public bool Misses(Digest part) => _places.ContainsKey(part);
+    public bool Misses(Digest part) => _positions.ContainsKey(part);
 
     /// <summary>
     /// The state once it is complete. Before that, the bytes of missing pieces are undefined.
@@ -44,10 +44,10 @@ internal sealed class StateAssembly
     /// <summary>Adds a part, which must be one of the missing parts.</summary>
     public void Add(Digest digest, Bytes part)
     {
-        _places.Remove(digest, out var places);
-        foreach (var at in places!)
+        _positions.Remove(digest, out var positions);
+        foreach (var at in positions!)
             _missing.Remove(at);
-        foreach (var at in places)
+        foreach (var at in positions)
             Add(digest, part, at);
     }
 
@@ -90,20 +90,20 @@ internal sealed class StateAssembly
         }
 
         _missing[at] = part;
-        if (_places.TryGetValue(part, out var places))
-            places.Add(at);
+        if (_positions.TryGetValue(part, out var positions))
+            positions.Add(at);
         else
-            _places[part] = [at];
+            _positions[part] = [at];
     }
 
     // Skips a part that is missing at several offsets. That is rare, and the part is requested only once.
     private bool TryFind(int at)
     {
-        if (!_missing.TryGetValue(at, out var digest) || _places[digest].Count > 1
+        if (!_missing.TryGetValue(at, out var digest) || _positions[digest].Count > 1
             || _earlier.Find(at, digest) is not { } piece)
             return false;
         _missing.Remove(at);
-        _places.Remove(digest);
+        _positions.Remove(digest);
         _pieces[digest] = at;
         Put(piece.Span, at);
         Found++;

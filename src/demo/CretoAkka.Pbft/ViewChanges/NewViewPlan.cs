@@ -42,7 +42,7 @@ internal sealed class NewViewPlan
         var highest = all.SelectMany(change => change.Prepared)
             .Where(proof => proof.Sequence > stable.Sequence)
             .GroupBy(proof => proof.Sequence)
-            .ToDictionary(place => place.Key, place => place.MaxBy(proof => proof.View)!.Digest);
+            .ToDictionary(proofs => proofs.Key, proofs => proofs.MaxBy(proof => proof.View)!.Digest);
         return new(stable, highest);
     }
 }

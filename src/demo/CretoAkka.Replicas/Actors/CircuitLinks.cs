@@ -112,11 +112,11 @@ internal static class PrivateQuestion
         var answer = new TaskCompletionSource<TAnswer>(TaskCreationOptions.RunContinuationsAsynchronously);
         var provider = system.Provider;
         var path = provider.TempContainer.Path / Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(NameBytes));
-        var place = new FutureActorRef<TAnswer>(answer, path, provider);
-        provider.RegisterTempActor(place, path);
+        var replyTo = new FutureActorRef<TAnswer>(answer, path, provider);
+        provider.RegisterTempActor(replyTo, path);
         try
         {
-            asked.Tell(question, place);
+            asked.Tell(question, replyTo);
             return await answer.Task.WaitAsync(cancellation);
         }
         finally

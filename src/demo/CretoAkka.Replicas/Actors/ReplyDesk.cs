@@ -10,8 +10,8 @@ namespace CretoAkka.Replicas.Actors;
 /// <param name="clients">The clients that may fetch replies.</param>
 internal sealed class ReplyDesk(IEnumerable<string> clients)
 {
-    private readonly FrozenDictionary<string, Place> _places =
-        clients.ToFrozenDictionary(client => client, _ => new Place(), StringComparer.Ordinal);
+    private readonly FrozenDictionary<string, Entry> _entries =
+        clients.ToFrozenDictionary(client => client, _ => new Entry(), StringComparer.Ordinal);
 
     /// <summary>An instance without any clients.</summary>
     public static ReplyDesk Closed { get; } = new([]);
@@ -20,29 +20,29 @@ internal sealed class ReplyDesk(IEnumerable<string> clients)
     /// <returns>Whether the reply is for one of the external clients.</returns>
     public bool TryTake(SignedMessage message)
     {
-        if (message.Message is not Reply reply || !_places.TryGetValue(reply.Client, out var place))
+        if (message.Message is not Reply reply || !_entries.TryGetValue(reply.Client, out var entry))
             return false;
-        place.Take(message, reply.Timestamp);
+        entry.Take(message, reply.Timestamp);
         return true;
     }
 
     /// <summary>Ends the wait for a reply, because a later request of the same client was executed.</summary>
     public void Overtake(string client, long timestamp)
     {
-        if (_places.TryGetValue(client, out var place))
-            place.Overtake(timestamp);
+        if (_entries.TryGetValue(client, out var entry))
+            entry.Overtake(timestamp);
     }
 
     /// <summary>
     /// Waits for the reply to a request. Returns null if a later request of the same client is awaited or was executed.
     /// </summary>
     /// <exception cref="KeyNotFoundException">The client is unknown.</exception>
-    public Task<SignedMessage?> ReplyAsync(string client, long timestamp) => _places[client].Ask(timestamp);
+    public Task<SignedMessage?> ReplyAsync(string client, long timestamp) => _entries[client].Ask(timestamp);
 
     /// <summary>Whether a client may fetch replies.</summary>
-    public bool Knows(string client) => _places.ContainsKey(client);
+    public bool Knows(string client) => _entries.ContainsKey(client);
 
-    private sealed class Place
+    private sealed class Entry
     {
         private readonly Lock _lock = new();
         private SignedMessage? _last;

@@ -127,13 +127,13 @@ internal sealed class NodeSystem : IAsyncDisposable
     /// Simulates a Byzantine replica: signs and broadcasts two conflicting votes for one sequence number.
     /// </summary>
     /// <param name="view">The view of the votes.</param>
-    /// <param name="place">The sequence number of the votes.</param>
-    public void Equivocate(long view, long place)
+    /// <param name="sequence">The sequence number of the votes.</param>
+    public void Equivocate(long view, long sequence)
     {
         var signer = _spec.Keys.SignerOf(_spec.Name);
         foreach (var digest in new[] { Digest.Of("one"u8), Digest.Of("another"u8) })
         {
-            var vote = SignedMessage.Sign(new Prepare(_spec.Name, view, place, digest), signer);
+            var vote = SignedMessage.Sign(new Prepare(_spec.Name, view, sequence, digest), signer);
             _links.Broadcast(new ProtocolFrame(vote.Encoded.Span.ToArray()), MessageTraits.Default);
         }
     }

@@ -89,14 +89,14 @@ internal sealed partial record ProcessSettings
     }
 
     // If two members shared an address, one would receive the other's messages.
-    private static void RefuseShared(IEnumerable<KeyValuePair<string, NodeAddress>> members, string place)
+    private static void RefuseShared(IEnumerable<KeyValuePair<string, NodeAddress>> members, string origin)
     {
         var shared = members
             .GroupBy(member => member.Value.ToString(), member => member.Key, StringComparer.OrdinalIgnoreCase)
             .FirstOrDefault(names => names.Count() > 1);
         if (shared is not null)
             throw new ConfigurationException(
-                $"{place} has {string.Join(" and ", shared)} at {shared.Key}; "
+                $"{origin} has {string.Join(" and ", shared)} at {shared.Key}; "
                 + "expected an address of its own for each.");
     }
 

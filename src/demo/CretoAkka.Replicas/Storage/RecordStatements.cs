@@ -66,13 +66,13 @@ internal sealed class RecordStatements : IDisposable
         var content = record.Content;
         if (record.Kind == RecordKind.Checkpoint)
         {
-            _drop.Parameters[0].Value = record.Place;
+            _drop.Parameters[0].Value = record.Sequence;
             _drop.ExecuteNonQuery();
             _checkpoint.Write(content, transaction);
             content = default;
         }
         _write.Parameters[0].Value = (int)record.Kind;
-        _write.Parameters[1].Value = record.Place;
+        _write.Parameters[1].Value = record.Sequence;
         _write.Parameters[2].Value = content.Span.ToArray();
         _write.Parameters[3].Value = digest;
         _write.ExecuteNonQuery();

@@ -101,7 +101,7 @@ internal sealed class ReplicaDisk : IDisposable
         if (!DigestOf(read.Record).AsSpan().SequenceEqual(read.Digest))
             throw new InvalidDataException(string.Create(
                 CultureInfo.InvariantCulture,
-                $"its {read.Record.Kind} record of place {read.Record.Place} is damaged"));
+                $"its {read.Record.Kind} record of place {read.Record.Sequence} is damaged"));
         return read.Record;
     }
 
@@ -110,7 +110,7 @@ internal sealed class ReplicaDisk : IDisposable
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         Span<byte> key = stackalloc byte[1 + sizeof(long)];
         key[0] = (byte)record.Kind;
-        System.Buffers.Binary.BinaryPrimitives.WriteInt64BigEndian(key[1..], record.Place);
+        System.Buffers.Binary.BinaryPrimitives.WriteInt64BigEndian(key[1..], record.Sequence);
         hash.AppendData(key);
         hash.AppendData(record.Content.Span);
         return hash.GetHashAndReset();

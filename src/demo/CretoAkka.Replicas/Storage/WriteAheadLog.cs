@@ -55,7 +55,7 @@ internal static class WriteAheadLog
 
         var frame = new byte[FrameHeaderBytes + BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(8))];
         var (isWhole, endsTransaction, computed) = (true, false, sum);
-        for (var (number, place) = (1, (long)HeaderBytes); TryFill(log, frame); number++, place += frame.Length)
+        for (var (number, offset) = (1, (long)HeaderBytes); TryFill(log, frame); number++, offset += frame.Length)
         {
             var next = Checksum.Read(frame.AsSpan(16));
             var own = sum.AddFrame(frame, isBigEndian);
@@ -70,7 +70,7 @@ internal static class WriteAheadLog
             // A header that spans two sectors may be torn, with half left from an older frame. Trust it only if its
             // checksum is valid.
             endsTransaction = !isWhole && BinaryPrimitives.ReadUInt32BigEndian(frame.AsSpan(4)) != 0
-                && (follows || place % Sector <= Sector - FrameHeaderBytes);
+                && (follows || offset % Sector <= Sector - FrameHeaderBytes);
             (sum, computed) = (next, own);
         }
         return null;

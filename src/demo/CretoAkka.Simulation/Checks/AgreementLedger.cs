@@ -32,7 +32,7 @@ internal sealed class AgreementLedger
     /// <summary>
     /// Checks that a correct replica executed the next sequence number, with the same batch as the other replicas.
     /// </summary>
-    public void PlaceExecuted(string replica, long before, ReplicaOutput.PlaceExecuted what)
+    public void BatchExecuted(string replica, long before, ReplicaOutput.BatchExecuted what)
     {
         ViolationException.Unless(
             what.Sequence == before + 1, "I2", $"{replica} executed {what.Sequence} after {before}");

@@ -17,7 +17,7 @@ internal sealed class Equivocator(ISigner signer, Dice dice) : Behaviour
     private readonly List<SignedMessage> _requests = [];
     private readonly Dictionary<(long View, long Sequence), Lie> _lies = [];
     private readonly Queue<(int To, SignedMessage Message)> _more = new();
-    private long _lastPlace;
+    private long _lastSequence;
 
     /// <inheritdoc/>
     public override bool Receives(SignedMessage message)
@@ -26,7 +26,7 @@ internal sealed class Equivocator(ISigner signer, Dice dice) : Behaviour
             Keep(message);
         else if (message.Message is PrePrepare proposal)
         {
-            _lastPlace = Math.Max(_lastPlace, proposal.Sequence);
+            _lastSequence = Math.Max(_lastSequence, proposal.Sequence);
             foreach (var request in proposal.Batch.Requests)
                 Keep(request);
         }
@@ -59,7 +59,7 @@ internal sealed class Equivocator(ISigner signer, Dice dice) : Behaviour
 
     private IEnumerable<SignedMessage> Propose(int to, SignedMessage truth, PrePrepare proposal)
     {
-        _lastPlace = Math.Max(_lastPlace, proposal.Sequence);
+        _lastSequence = Math.Max(_lastSequence, proposal.Sequence);
         var key = (proposal.View, proposal.Sequence);
         if (!_lies.TryGetValue(key, out var lie))
             _lies[key] = lie = MakeUp(proposal);
@@ -87,10 +87,10 @@ internal sealed class Equivocator(ISigner signer, Dice dice) : Behaviour
     {
         if (_requests.Count == 0)
             return;
-        for (var place = Math.Max(1, _lastPlace - Proposals); place <= _lastPlace; place++)
+        for (var sequence = Math.Max(1, _lastSequence - Proposals); sequence <= _lastSequence; sequence++)
         {
             var batch = new Batch([dice.Of(_requests)]);
-            var proposal = new PrePrepare(signer.Id, view, place, batch.Digest, batch);
+            var proposal = new PrePrepare(signer.Id, view, sequence, batch.Digest, batch);
             _more.Enqueue((to, SignedMessage.Sign(proposal, signer)));
         }
     }

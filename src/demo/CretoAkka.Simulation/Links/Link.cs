@@ -254,7 +254,7 @@ internal sealed class Parcel(SignedMessage message, long number)
     /// <summary>
     /// Whether the message replaced an older version in the queue, and so may overtake messages queued earlier.
     /// </summary>
-    public bool TookPlace { get; set; }
+    public bool HasSuperseded { get; set; }
 
     /// <summary>The number of times that the target received the message.</summary>
     public int Deliveries { get; set; }

@@ -31,7 +31,7 @@ internal sealed class MessageBooks(string link, OutboundPolicy policy)
         foreach (var ended in result.Ended)
         {
             var isOlder = ended.Outcome == PendingOutcome.Superseded && ended.Message != result.Message;
-            parcel.TookPlace |= isOlder;
+            parcel.HasSuperseded |= isOlder;
             Ended(ended.Message, ended.Outcome);
         }
     }
@@ -59,7 +59,7 @@ internal sealed class MessageBooks(string link, OutboundPolicy policy)
     /// <summary>Checks that the messages of each class are first sent in the order in which they were queued.</summary>
     public void Taken(Pending<Parcel> message)
     {
-        if (message.Retries > 0 || message.Item.TookPlace)
+        if (message.Retries > 0 || message.Item.HasSuperseded)
             return;
         ref var last = ref _lastTaken[(int)message.Label.Class - (int)MessageClass.Critical];
         var before = last;

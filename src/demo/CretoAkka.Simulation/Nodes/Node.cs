@@ -139,7 +139,7 @@ internal sealed class Node : Process, ILinkHost, IEndpoint
         _wanted.Clear();
         _isWriting = false;
         Replica = MakeReplica();
-        (_executed, _executedOfPlace) = (Replica.Executed, 0);
+        (_executed, _executedOfBatch) = (Replica.Executed, 0);
         (_nextTick, _nextLook) = (Now + _dice.Between(TimeSpan.Zero, TickInterval), Now + LookInterval);
         Run(() => { });
     }
@@ -270,7 +270,7 @@ internal sealed class Node : Process, ILinkHost, IEndpoint
     private SignedMessage? _labelled;
     private MessageLabel _label;
     private long _executed;
-    private int _executedOfPlace;
+    private int _executedOfBatch;
 
     private bool IsCorrect => !_world.IsLying(Index);
 
@@ -343,14 +343,14 @@ internal sealed class Node : Process, ILinkHost, IEndpoint
     {
         switch (output)
         {
-            case ReplicaOutput.PlaceExecuted m:
+            case ReplicaOutput.BatchExecuted m:
                 _world.Log.Record(Index, -1, m.Sequence, m.Requests);
                 if (IsCorrect)
-                    _world.Ledger.PlaceExecuted(Id, _executed, m);
-                (_executed, _executedOfPlace) = (m.Sequence, 0);
+                    _world.Ledger.BatchExecuted(Id, _executed, m);
+                (_executed, _executedOfBatch) = (m.Sequence, 0);
                 break;
             case ReplicaOutput.Executed m when IsCorrect:
-                _world.Ledger.Executed(Id, _executedOfPlace++, m);
+                _world.Ledger.Executed(Id, _executedOfBatch++, m);
                 break;
             case ReplicaOutput.CheckpointStable m:
                 Advance(SendingLabels.Slots, m.Sequence);
@@ -517,13 +517,13 @@ internal sealed class Disk
     public IReadOnlyCollection<DurableRecord> Records => _state.Records;
 
     /// <summary>Whether a record of the given kind was written for a sequence number.</summary>
-    public bool Has(RecordKind kind, long place) => _written.Contains(Key(kind, place));
+    public bool Has(RecordKind kind, long sequence) => _written.Contains(Key(kind, sequence));
 
     public void Write(DurableRecord record)
     {
         IsLost = false;
         _state.Write(record);
-        _written.Add(Key(record.Kind, record.Place));
+        _written.Add(Key(record.Kind, record.Sequence));
     }
 
     /// <summary>Erases all records.</summary>
@@ -535,5 +535,5 @@ internal sealed class Disk
     }
 
     // A long hashes faster than a tuple.
-    private static long Key(RecordKind kind, long place) => (place << 8) | (byte)kind;
+    private static long Key(RecordKind kind, long sequence) => (sequence << 8) | (byte)kind;
 }

@@ -19,10 +19,10 @@ public sealed class CheckpointTests : IDisposable
 
     public void Dispose() => _bench.Dispose();
 
-    private Checkpoint Execute(int places)
+    private Checkpoint Execute(int sequences)
     {
         var outputs = new List<ReplicaOutput>();
-        for (var i = 1; i <= places; i++)
+        for (var i = 1; i <= sequences; i++)
             outputs.AddRange(_bench.Agree(i, _bench.Put("k", $"{i}", i)));
         return outputs.OfType<ReplicaOutput.Broadcast>().Select(b => b.Message.Message).OfType<Checkpoint>().Last();
     }
@@ -31,7 +31,7 @@ public sealed class CheckpointTests : IDisposable
         [.. replicas.Select(replica => _bench.Say(new Checkpoint(replica, sequence, state)))]);
 
     [Fact]
-    public void Every_k_places_a_checkpoint_is_sent_and_with_a_quorum_it_is_stable_and_the_window_moves()
+    public void Every_k_sequence_numbers_a_checkpoint_is_sent_and_with_a_quorum_it_is_stable_and_the_window_moves()
     {
         var own = Execute(2);
         Assert.Equal((2, 2), (own.Sequence, _bench.Replica.OpenSlots));

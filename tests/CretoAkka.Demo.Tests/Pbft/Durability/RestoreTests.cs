@@ -101,7 +101,7 @@ public sealed class RestoreTests : IDisposable
     }
 
     [Fact]
-    public void After_a_crash_a_primary_gives_no_place_twice()
+    public void After_a_crash_a_primary_gives_no_sequence_number_twice()
     {
         using var primary = new Bench("node-1");
         primary.Deliver(_request);
@@ -131,12 +131,12 @@ public sealed class RestoreTests : IDisposable
     [Fact]
     public void Records_that_a_later_one_replaces_are_dropped()
     {
-        static DurableRecord Record(RecordKind kind, long place) => new(kind, place, default);
+        static DurableRecord Record(RecordKind kind, long sequence) => new(kind, sequence, default);
         var state = new DurableState();
-        foreach (var place in new[] { 1L, 2, 3 })
+        foreach (var sequence in new[] { 1L, 2, 3 })
         {
-            state.Write(Record(RecordKind.Accepted, place));
-            state.Write(Record(RecordKind.Prepared, place));
+            state.Write(Record(RecordKind.Accepted, sequence));
+            state.Write(Record(RecordKind.Prepared, sequence));
         }
 
         state.Write(Record(RecordKind.View, 0));
@@ -145,6 +145,6 @@ public sealed class RestoreTests : IDisposable
         state.Write(Record(RecordKind.Checkpoint, 2));
         Assert.Equal(
             [(RecordKind.Accepted, 3L), (RecordKind.Prepared, 3), (RecordKind.View, 0), (RecordKind.Checkpoint, 2)],
-            state.Records.Select(r => (r.Kind, r.Place)).Order());
+            state.Records.Select(r => (r.Kind, r.Sequence)).Order());
     }
 }

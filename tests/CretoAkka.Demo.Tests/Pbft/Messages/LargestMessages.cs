@@ -81,7 +81,7 @@ internal static class LargestMessages
         var widest = ReplicaSettings.Default with { Window = MessageLimits.StatusSlots };
         var window = new Watermarks(group, widest).Window;
         return Sign(new ViewChange(Signer.Id, 2, Proof(group.Quorum), [.. Enumerable.Range(2, window)
-            .Select(place => new PreparedProof(1, place, Any, Vouchers(group.Quorum - 1)))]));
+            .Select(sequence => new PreparedProof(1, sequence, Any, Vouchers(group.Quorum - 1)))]));
     }
 
     private static SignedMessage Sign(ProtocolMessage message) => SignedMessage.Sign(message, Signer);

@@ -17,7 +17,7 @@ public sealed class AgreementTests : IDisposable
     }
 
     [Fact]
-    public void The_primary_gives_a_request_the_next_place_and_sends_no_prepare()
+    public void The_primary_gives_a_request_the_next_sequence_number_and_sends_no_prepare()
     {
         var first = _primary.Deliver(_primary.Put("a", "1"));
         var second = _primary.Deliver(_primary.Put("a", "2", client: "client-2"));
@@ -28,7 +28,7 @@ public sealed class AgreementTests : IDisposable
     }
 
     [Fact]
-    public void A_backup_answers_a_pre_prepare_with_one_prepare_for_the_same_place_and_digest()
+    public void A_backup_answers_a_pre_prepare_with_one_prepare_for_the_same_sequence_number_and_digest()
     {
         var request = _backup.Put("a", "1");
         var outputs = _backup.Deliver(_backup.PrePrepare(5, request));
@@ -57,7 +57,7 @@ public sealed class AgreementTests : IDisposable
     }
 
     [Fact]
-    public void A_backup_of_four_verifies_five_signatures_for_a_place()
+    public void A_backup_of_four_verifies_five_signatures_for_a_sequence_number()
     {
         // The proposal, the client's, one prepare and two commits.
         _backup.Agree(1, _backup.Put("a", "1"));
@@ -70,8 +70,8 @@ public sealed class AgreementTests : IDisposable
         var request = _backup.Put("a", "1");
         _backup.Deliver(_backup.PrePrepare(1, request), _backup.Prepare("node-3", 1, request));
 
-        Assert.Empty(_backup.Deliver(_backup.Commit("node-3", 1, request)).ExecutedPlaces());
-        Assert.Equal([1], _backup.Deliver(_backup.Commit("node-1", 1, request)).ExecutedPlaces());
+        Assert.Empty(_backup.Deliver(_backup.Commit("node-3", 1, request)).ExecutedSequences());
+        Assert.Equal([1], _backup.Deliver(_backup.Commit("node-1", 1, request)).ExecutedSequences());
         Assert.Equal(1, _backup.Store.Count);
     }
 
@@ -88,7 +88,7 @@ public sealed class AgreementTests : IDisposable
             bench.Commit("node-1", 1, request),
             bench.Commit("node-3", 1, request),
             bench.Commit("node-4", 1, request)));
-        Assert.Equal([1], bench.Deliver(bench.Commit("node-7", 1, request)).ExecutedPlaces());
+        Assert.Equal([1], bench.Deliver(bench.Commit("node-7", 1, request)).ExecutedSequences());
     }
 
     [Fact]
@@ -101,8 +101,8 @@ public sealed class AgreementTests : IDisposable
             _backup.Commit("node-3", 1, request),
             _backup.Commit("node-4", 1, request));
 
-        Assert.Empty(outputs.ExecutedPlaces());
-        Assert.Equal([1], _backup.Deliver(_backup.Prepare("node-3", 1, request)).ExecutedPlaces());
+        Assert.Empty(outputs.ExecutedSequences());
+        Assert.Equal([1], _backup.Deliver(_backup.Prepare("node-3", 1, request)).ExecutedSequences());
     }
 
     [Fact]
@@ -129,17 +129,17 @@ public sealed class AgreementTests : IDisposable
 
         var outputs = _backup.Deliver(_backup.PrePrepare(1, request));
         Assert.Equal([MessageKind.Prepare, MessageKind.Commit], outputs.Broadcasts());
-        Assert.Equal([1], outputs.ExecutedPlaces());
+        Assert.Equal([1], outputs.ExecutedSequences());
     }
 
     [Fact]
-    public void A_committed_place_waits_for_the_place_before_it()
+    public void A_committed_slot_waits_for_the_slot_before_it()
     {
         var (first, second) = (_backup.Put("a", "1"), _backup.Get("a", client: "client-2"));
-        Assert.Empty(_backup.Agree(2, second).ExecutedPlaces());
+        Assert.Empty(_backup.Agree(2, second).ExecutedSequences());
 
         var outputs = _backup.Agree(1, first);
-        Assert.Equal([1, 2], outputs.ExecutedPlaces());
+        Assert.Equal([1, 2], outputs.ExecutedSequences());
         Assert.Equal(["client-1", "client-2"], outputs.Replies().Select(r => r.Client));
     }
 
@@ -159,7 +159,7 @@ public sealed class AgreementTests : IDisposable
     }
 
     [Fact]
-    public void The_log_of_open_places_is_never_wider_than_the_window()
+    public void The_log_of_open_slots_is_never_wider_than_the_window()
     {
         using var bench = new Bench("node-2", settings: ReplicaSettings.Default with { Window = 8, FetchBatch = 8 });
         for (var sequence = 1; sequence <= 20; sequence++)

@@ -22,7 +22,7 @@ public sealed class AnsweringTests : IDisposable
     }
 
     [Fact]
-    public void A_status_tells_how_far_each_open_place_is()
+    public void A_status_tells_how_far_each_open_slot_is()
     {
         var request = _bench.Put("a", "1");
         _bench.Agree(1, request);

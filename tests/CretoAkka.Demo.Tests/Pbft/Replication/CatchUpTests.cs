@@ -24,7 +24,7 @@ public sealed class CatchUpTests : IDisposable
         Assert.Equal((1L, 32L), (fetch.First, fetch.Last));
 
         var outputs = _bench.Deliver([.. Enumerable.Range(1, 32).Select(i => Answer(i))]);
-        Assert.Equal(Enumerable.Range(1, 32).Select(i => (long)i), outputs.ExecutedPlaces());
+        Assert.Equal(Enumerable.Range(1, 32).Select(i => (long)i), outputs.ExecutedSequences());
         Assert.Equal(32, outputs.Replies().Count);
         fetch = Assert.Single(outputs.Sent<Fetch>("node-3"));
         Assert.Equal((33L, 40L), (fetch.First, fetch.Last));
@@ -34,8 +34,8 @@ public sealed class CatchUpTests : IDisposable
     public void Answers_in_any_order_are_executed_in_order()
     {
         _bench.Deliver(_bench.Status("node-3", 3));
-        Assert.Empty(_bench.Deliver(Answer(3), Answer(2)).ExecutedPlaces());
-        Assert.Equal([1, 2, 3], _bench.Deliver(Answer(1)).ExecutedPlaces());
+        Assert.Empty(_bench.Deliver(Answer(3), Answer(2)).ExecutedSequences());
+        Assert.Equal([1, 2, 3], _bench.Deliver(Answer(1)).ExecutedSequences());
     }
 
     [Fact]
@@ -67,7 +67,7 @@ public sealed class CatchUpTests : IDisposable
         Assert.Single(_bench.Deliver(_bench.Status("node-3", 1_000_000)).Sent<Fetch>("node-3"));
         _bench.Deliver(_bench.Status("node-4", 1));
         Assert.Single(_bench.Tick().Sent<Fetch>("node-4"));
-        Assert.Equal([1], _bench.Deliver(Answer(1, from: "node-4")).ExecutedPlaces());
+        Assert.Equal([1], _bench.Deliver(Answer(1, from: "node-4")).ExecutedSequences());
     }
 
     [Fact]
@@ -75,11 +75,11 @@ public sealed class CatchUpTests : IDisposable
     {
         _bench.Deliver(_bench.Status("node-3", 1), _bench.Status("node-4", 1));
         Assert.Single(_bench.Tick().Sent<Fetch>("node-4"));
-        Assert.Equal([1], _bench.Deliver(Answer(1, from: "node-3")).ExecutedPlaces());
+        Assert.Equal([1], _bench.Deliver(Answer(1, from: "node-3")).ExecutedSequences());
     }
 
     [Fact]
-    public void A_peer_that_delivers_one_place_at_a_time_does_not_slow_us_for_long()
+    public void A_peer_that_delivers_one_slot_at_a_time_does_not_slow_us_for_long()
     {
         _bench.Deliver(_bench.Status("node-3", 30), _bench.Status("node-4", 30));
         Assert.Single(_bench.Tick().Sent<Fetch>("node-4"));
@@ -137,7 +137,7 @@ public sealed class CatchUpTests : IDisposable
         var rejected = _bench.Deliver(_bench.Committed("node-3", new(0, 1, new([request]), commits)))
             .IsRejected(RejectReason.InvalidCertificate);
         Assert.Equal((Verdict.Reject, true, 0L), (rejected.Verdict, rejected.Authenticated, _bench.Replica.Executed));
-        Assert.Equal([1], _bench.Deliver(_bench.Committed("node-3", good)).ExecutedPlaces());
+        Assert.Equal([1], _bench.Deliver(_bench.Committed("node-3", good)).ExecutedSequences());
     }
 
     [Fact]

@@ -25,7 +25,7 @@ public sealed class FollowingTests : IDisposable
             _bench.Commit("node-4", 1, request));
 
         Assert.Empty(outputs.Broadcasts());
-        Assert.Equal([1], outputs.ExecutedPlaces());
+        Assert.Equal([1], outputs.ExecutedSequences());
         Assert.Single(outputs.Replies());
     }
 

@@ -25,7 +25,7 @@ public sealed class ProvenLieTests : IDisposable
 
     [Fact]
     [Trait("Decision", "D17")]
-    public void A_second_proposal_for_a_place_is_equivocation_with_both_messages_as_proof()
+    public void A_second_proposal_for_a_sequence_number_is_equivocation_with_both_messages_as_proof()
     {
         var (first, second) = (_bench.PrePrepare(1, _request), _bench.PrePrepare(1, _bench.Put("a", "2")));
         _bench.Deliver(first);

@@ -54,18 +54,18 @@ public sealed class RejectionTests : IDisposable
     [InlineData(0, RejectReason.BelowWindow)]
     [InlineData(129, RejectReason.AboveWindow)]
     [InlineData(long.MaxValue, RejectReason.AboveWindow)]
-    public void A_place_outside_the_window_is_ignored(long sequence, RejectReason reason)
+    public void A_sequence_number_outside_the_window_is_ignored(long sequence, RejectReason reason)
     {
         Assert.Equal(Verdict.Ignore, _bench.Refuses(_bench.Commit("node-3", sequence, _request), reason).Verdict);
         _bench.Refuses(_bench.PrePrepare(sequence, _request), reason);
     }
 
     [Fact]
-    public void The_last_place_of_the_window_is_open() =>
+    public void The_last_sequence_number_of_the_window_is_open() =>
         Assert.Equal([MessageKind.Prepare], _bench.Deliver(_bench.PrePrepare(128, _request)).Broadcasts());
 
     [Fact]
-    public void Votes_for_an_executed_place_are_ignored()
+    public void Votes_for_an_executed_slot_are_ignored()
     {
         _bench.Agree(1, _request);
         _bench.Refuses(_bench.Commit("node-4", 1, _request), RejectReason.Unneeded);
@@ -73,7 +73,7 @@ public sealed class RejectionTests : IDisposable
     }
 
     [Fact]
-    public void A_second_proposal_for_an_executed_place_is_evidence_still()
+    public void A_second_proposal_for_an_executed_slot_is_evidence_still()
     {
         _bench.Agree(1, _request);
         var second = _bench.PrePrepare(1, _bench.Put("a", "2", 2));

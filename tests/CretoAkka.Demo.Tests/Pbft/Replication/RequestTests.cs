@@ -77,7 +77,7 @@ public sealed class RequestTests : IDisposable
     }
 
     [Fact]
-    public void A_request_in_progress_gets_no_second_place_and_costs_no_signature()
+    public void A_request_in_progress_gets_no_second_sequence_number_and_costs_no_signature()
     {
         var request = _primary.Put("a", "1");
         _primary.Deliver(request);

@@ -12,7 +12,7 @@ internal static class OutputAssert
         [.. outputs.OfType<ReplicaOutput.SendTo>().Where(s => s.Replica == replica)
             .Select(s => s.Message.Message).OfType<T>()];
 
-    public static IReadOnlyList<long> ExecutedPlaces(this IEnumerable<ReplicaOutput> outputs) =>
+    public static IReadOnlyList<long> ExecutedSequences(this IEnumerable<ReplicaOutput> outputs) =>
         [.. outputs.OfType<ReplicaOutput.Executed>().Select(e => e.Sequence)];
 
     public static IReadOnlyList<Reply> Replies(this IEnumerable<ReplicaOutput> outputs) =>

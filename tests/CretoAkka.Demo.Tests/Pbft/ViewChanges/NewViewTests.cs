@@ -68,7 +68,7 @@ public sealed class NewViewTests : IDisposable
     }
 
     [Fact]
-    public void A_null_request_has_its_place_and_runs_nothing()
+    public void A_null_request_has_its_sequence_number_and_runs_nothing()
     {
         var request = _bench.Put("a", "1");
         _bench.Deliver(_bench.PrePrepare(2, request));
@@ -83,7 +83,7 @@ public sealed class NewViewTests : IDisposable
 
         Assert.Equal(
             [new(1, Batch.Null.Digest, 0), new(2, request.ComputeDigest(), 1)],
-            outputs.OfType<ReplicaOutput.PlaceExecuted>());
+            outputs.OfType<ReplicaOutput.BatchExecuted>());
         Assert.Single(outputs.OfType<ReplicaOutput.Executed>());
     }
 

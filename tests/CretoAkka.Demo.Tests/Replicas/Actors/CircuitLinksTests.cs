@@ -65,14 +65,14 @@ public sealed class CircuitLinksTests : IAsyncLifetime
     public async Task Each_call_has_its_own_unguessable_reply_address()
     {
         var links = Join(out _);
-        var places = new ConcurrentQueue<string>();
-        _called.ActorOf(Akka.Actor.Props.Create(() => new Taker(_came, places)), "replica");
+        var senders = new ConcurrentQueue<string>();
+        _called.ActorOf(Akka.Actor.Props.Create(() => new Taker(_came, senders)), "replica");
 
         await links.CallAsync("node-1", Request);
         await links.CallAsync("node-1", Request);
 
-        Assert.All(places, place => Assert.Matches("^[0-9a-f]{32}$", place));
-        Assert.Equal(2, places.Distinct().Count());
+        Assert.All(senders, sender => Assert.Matches("^[0-9a-f]{32}$", sender));
+        Assert.Equal(2, senders.Distinct().Count());
     }
 
     [Fact]
@@ -103,9 +103,9 @@ public sealed class CircuitLinksTests : IAsyncLifetime
 
     private sealed class Taker : ReceiveActor
     {
-        public Taker(TaskCompletionSource<byte[]> came, ConcurrentQueue<string>? places) => Receive<RequestCall>(call =>
+        public Taker(TaskCompletionSource<byte[]> came, ConcurrentQueue<string>? senders) => Receive<RequestCall>(call =>
         {
-            places?.Enqueue(Sender.Path.Name);
+            senders?.Enqueue(Sender.Path.Name);
             came.TrySetResult(call.Bytes);
             Sender.Tell(RequestTaken.Instance);
         });

@@ -17,7 +17,7 @@ public sealed class EvidenceTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _replicas.DisposeAsync();
 
     [Fact]
-    public async Task Two_votes_of_one_replica_for_one_place_are_evidence_against_it()
+    public async Task Two_votes_of_one_replica_for_one_slot_are_evidence_against_it()
     {
         _replicas.Tell("node-1", Vote("node-4", "one"));
         _replicas.Tell("node-1", Vote("node-4", "another"));

@@ -11,7 +11,7 @@ public class FrameTraitsTests
     private readonly FrameTraits _traits = new();
 
     [Fact]
-    public void A_vote_is_superseded_by_that_of_a_later_view_for_the_same_place_and_kind_alone()
+    public void A_vote_is_superseded_by_that_of_a_later_view_for_the_same_sequence_number_and_kind_alone()
     {
         var prepare = _traits.Of(new Prepare("node-1", 2, 7, default));
         Assert.Equal(("Prepare 7", 2L, "slot", 7L),

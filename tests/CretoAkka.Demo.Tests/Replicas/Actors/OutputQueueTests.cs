@@ -17,7 +17,7 @@ public sealed class OutputQueueTests
         var records = queue.Add([View(1), Keep(1), View(2)]);
 
         Assert.Equal(["view 1"], _done);
-        Assert.Equal([1], Places(records));
+        Assert.Equal([1], Sequences(records));
         Assert.Null(queue.Written());
         Assert.Equal(["view 1", "kept 1", "view 2"], _done);
     }
@@ -32,7 +32,7 @@ public sealed class OutputQueueTests
         Assert.Null(queue.Add([Keep(3), View(3)]));
         Assert.Empty(_done);
 
-        Assert.Equal([2, 3], Places(queue.Written()));
+        Assert.Equal([2, 3], Sequences(queue.Written()));
         Assert.Equal(["kept 1", "view 1"], _done);
         Assert.Null(queue.Written());
         Assert.Equal(["kept 1", "view 1", "view 2", "kept 2", "kept 3", "view 3"], _done);
@@ -64,14 +64,14 @@ public sealed class OutputQueueTests
 
     private void Note(ReplicaOutput output) => _done.Add(output switch
     {
-        ReplicaOutput.Persist kept => $"kept {kept.Record.Place}",
+        ReplicaOutput.Persist kept => $"kept {kept.Record.Sequence}",
         ReplicaOutput.ViewChangeStarted view => $"view {view.View}",
         _ => "?",
     });
 
-    private static IEnumerable<long> Places(IReadOnlyList<DurableRecord>? records) => records!.Select(r => r.Place);
+    private static IEnumerable<long> Sequences(IReadOnlyList<DurableRecord>? records) => records!.Select(r => r.Sequence);
 
-    private static ReplicaOutput.Persist Keep(long place) => new(new DurableRecord(RecordKind.Accepted, place, default(Bytes)));
+    private static ReplicaOutput.Persist Keep(long sequence) => new(new DurableRecord(RecordKind.Accepted, sequence, default(Bytes)));
 
     private static ReplicaOutput.ViewChangeStarted View(long view) => new(view);
 }

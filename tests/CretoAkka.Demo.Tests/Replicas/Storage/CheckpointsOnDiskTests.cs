@@ -66,7 +66,7 @@ public sealed class CheckpointsOnDiskTests : IDisposable
             System.IO.File.Copy(_directory["killed.db"], File, overwrite: true);
             System.IO.File.WriteAllBytes(WriteAheadLog.Of(File), log[..(int)length]);
             using var disk = Open();
-            var records = string.Join(", ", disk.Begin().Records.Select(r => $"{r.Kind} {r.Place}").Order());
+            var records = string.Join(", ", disk.Begin().Records.Select(r => $"{r.Kind} {r.Sequence}").Order());
             ends[records] = ends.GetValueOrDefault(records) + 1;
         }
 
@@ -160,10 +160,10 @@ public sealed class CheckpointsOnDiskTests : IDisposable
         return connection;
     }
 
-    private static DurableRecord Checkpoint(long place, byte[] state) =>
-        new(RecordKind.Checkpoint, place, Bytes.Of(state));
+    private static DurableRecord Checkpoint(long sequence, byte[] state) =>
+        new(RecordKind.Checkpoint, sequence, Bytes.Of(state));
 
-    private static DurableRecord Accepted(long place) => new(RecordKind.Accepted, place, Bytes.Of([1, 0, 2]));
+    private static DurableRecord Accepted(long sequence) => new(RecordKind.Accepted, sequence, Bytes.Of([1, 0, 2]));
 
     private static byte[] Insert(byte[] state, int at) => [.. state[..at], .. Random(100), .. state[at..]];
 
@@ -200,7 +200,7 @@ public sealed class CheckpointsOnDiskTests : IDisposable
                     (RecordKind)rows.GetByte(0), rows.GetInt64(1), Bytes.Of(rows.GetFieldValue<byte[]>(2))));
                 Assert.Equal(DigestOf(records[^1]), rows.GetFieldValue<byte[]>(3));
             }
-            return [.. records.OrderBy(record => record.Kind).ThenBy(record => record.Place)];
+            return [.. records.OrderBy(record => record.Kind).ThenBy(record => record.Sequence)];
         }
 
         public static void Write(SqliteConnection connection, DurableRecord record)
@@ -208,10 +208,10 @@ public sealed class CheckpointsOnDiskTests : IDisposable
             if (record.Kind == RecordKind.Checkpoint)
                 Run(
                     connection, "DELETE FROM record WHERE kind = 4\nOR (kind IN (1, 2) AND place <= $place)",
-                    ("$place", record.Place));
+                    ("$place", record.Sequence));
             Run(
                 connection, "INSERT OR REPLACE INTO record VALUES ($kind, $place, $content, $digest)",
-                ("$kind", (int)record.Kind), ("$place", record.Place), ("$content", record.Content.Span.ToArray()),
+                ("$kind", (int)record.Kind), ("$place", record.Sequence), ("$content", record.Content.Span.ToArray()),
                 ("$digest", DigestOf(record)));
         }
 
@@ -234,8 +234,8 @@ public sealed class CheckpointsOnDiskTests : IDisposable
 
         private static byte[] DigestOf(DurableRecord record)
         {
-            byte[] place = [.. BitConverter.GetBytes(record.Place).Reverse()];
-            return SHA256.HashData([(byte)record.Kind, .. place, .. record.Content.Span]);
+            byte[] sequence = [.. BitConverter.GetBytes(record.Sequence).Reverse()];
+            return SHA256.HashData([(byte)record.Kind, .. sequence, .. record.Content.Span]);
         }
     }
 }

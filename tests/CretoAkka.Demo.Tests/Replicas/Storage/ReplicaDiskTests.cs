@@ -227,7 +227,7 @@ public sealed class ReplicaDiskTests : IDisposable
     private void Fill()
     {
         using var disk = Open(out _);
-        disk.Begin().Write([.. Enumerable.Range(1, 20).Select(place => Of(RecordKind.Accepted, place, $"content-{place}."))]);
+        disk.Begin().Write([.. Enumerable.Range(1, 20).Select(sequence => Of(RecordKind.Accepted, sequence, $"content-{sequence}."))]);
     }
 
     private void Overwrite(int from, int count)
@@ -261,11 +261,11 @@ public sealed class ReplicaDiskTests : IDisposable
         [.. Directory.GetFiles(_directory[""], "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
             .Select(file => (file, Convert.ToHexString(System.IO.File.ReadAllBytes(file))))];
 
-    private static DurableRecord Of(RecordKind kind, long place, string content) =>
-        new(kind, place, Bytes.Of(Encoding.UTF8.GetBytes(content)));
+    private static DurableRecord Of(RecordKind kind, long sequence, string content) =>
+        new(kind, sequence, Bytes.Of(Encoding.UTF8.GetBytes(content)));
 
     private static string Text(DurableRecord record) =>
-        $"{record.Kind} {record.Place} {Encoding.UTF8.GetString(record.Content.Span)}";
+        $"{record.Kind} {record.Sequence} {Encoding.UTF8.GetString(record.Content.Span)}";
 
     private static IEnumerable<string> Texts(DiskLife life) => life.Records.Select(Text).Order();
 

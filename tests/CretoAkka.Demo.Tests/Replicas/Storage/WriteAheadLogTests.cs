@@ -25,16 +25,16 @@ public sealed class WriteAheadLogTests : IDisposable
         var random = new Random(1);
         // Every field of the headers, and some of the pages.
         var frames = Enumerable.Range(0, (int)((ends[^3] - Header) / Frame)).Select(i => Header + (i * Frame)).ToList();
-        var places = frames.SelectMany(frame => Enumerable.Range(0, 24).Select(i => frame + i))
+        var offsets = frames.SelectMany(frame => Enumerable.Range(0, 24).Select(i => frame + i))
             .Concat(frames.Select(frame => frame + 24 + random.Next(4096))).Concat(Enumerable.Range(0, Header));
 
-        foreach (var place in places)
+        foreach (var offset in offsets)
         {
             var damaged = (byte[])log.Clone();
-            damaged[place] ^= (byte)(1 << random.Next(8));
+            damaged[offset] ^= (byte)(1 << random.Next(8));
             File.WriteAllBytes(WriteAheadLog.Of(store), damaged);
 
-            Assert.True(WriteAheadLog.WhyDamaged(store) is not null, $"byte {place} is damaged, and nobody says so");
+            Assert.True(WriteAheadLog.WhyDamaged(store) is not null, $"byte {offset} is damaged, and nobody says so");
         }
     }
 
@@ -118,10 +118,10 @@ public sealed class WriteAheadLogTests : IDisposable
         for (var written = 0; used && written < 1100; written += 60)
             life.Write([Record(1, 60 * 4096)]);
         var (before, ends) = (Array.Empty<byte>(), new List<long>());
-        for (var place = 1; place <= Transactions; place++)
+        for (var sequence = 1; sequence <= Transactions; sequence++)
         {
             before = Log();
-            life.Write([Record(place, place * 1500)]);
+            life.Write([Record(sequence, sequence * 1500)]);
             ends.Add(EndOf(before, Log(), ends));
         }
         Killed.Copy(open, killed);
@@ -146,10 +146,10 @@ public sealed class WriteAheadLogTests : IDisposable
         file, new DiskOwner(replica, new byte[32]), new VoteMark(_directory[replica + "/voted"], replica),
         TimeProvider.System);
 
-    private static DurableRecord Record(int place, int size)
+    private static DurableRecord Record(int sequence, int size)
     {
         var content = new byte[size];
-        new Random(place).NextBytes(content);
-        return new(RecordKind.Accepted, place, Bytes.Of(content));
+        new Random(sequence).NextBytes(content);
+        return new(RecordKind.Accepted, sequence, Bytes.Of(content));
     }
 }
