@@ -24,18 +24,14 @@ public sealed class OptimizedAskTests
     [InlineData("DOTNET_TieredPGO=1", "DOTNET_TC_CallCountThreshold=20", "DOTNET_TC_BackgroundWorkerTimeoutMs=0", "DOTNET_TC_CallCountingDelayMs=0")]
     public async Task An_open_circuit_refuses_every_direct_Ask_and_none_of_a_router(params string[] variables)
     {
-        using var child = ChildProcess.Start([Command], variables);
-        try
+        await using var child = new ChildProcess("dotnet", [ChildProgram.Path, Command], start =>
         {
-            var output = await Task.WhenAll(child.StandardOutput.ReadToEndAsync(), child.StandardError.ReadToEndAsync())
-                .WaitAsync(Patience);
+            foreach (var variable in variables.Select(variable => variable.Split('=')))
+                start.Environment[variable[0]] = variable[1];
+        });
+        await child.ThatAsync(() => child.HasExited, "ends", Patience);
 
-            Assert.Equal($"{2 * Rounds * AsksPerRound} refused, {3 * Rounds * AsksPerRound} wait", string.Concat(output).Trim());
-        }
-        finally
-        {
-            child.Kill();
-        }
+        Assert.Equal($"{2 * Rounds * AsksPerRound} refused, {3 * Rounds * AsksPerRound} wait", child.AllOutput.Trim());
     }
 
     /// <summary>Runs in the child.</summary>

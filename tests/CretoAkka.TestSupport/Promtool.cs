@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace CretoAkka.TestSupport;
 
 /// <summary>A test that needs promtool, from Debian's package <c>prometheus</c>.</summary>
@@ -31,19 +29,9 @@ internal static class Promtool
     /// <summary>Runs a command with the given standard input. Returns the exit status and the output.</summary>
     public static async Task<(int Status, string Output)> Run(string input, params string[] arguments)
     {
-        var start = new ProcessStartInfo(Path ?? throw new FileNotFoundException("promtool is not on PATH."), arguments)
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            UseShellExecute = false,
-        };
-        using var process = Process.Start(start)!;
-        var output = process.StandardOutput.ReadToEndAsync();
-        var error = process.StandardError.ReadToEndAsync();
-        await process.StandardInput.WriteAsync(input);
-        process.StandardInput.Close();
-        await process.WaitForExitAsync();
-        return (process.ExitCode, await output + await error);
+        await using var process = new ChildProcess(
+            Path ?? throw new FileNotFoundException("promtool is not on PATH."), arguments);
+        await process.WriteAsync(input);
+        return (await process.ExitAsync(), process.AllOutput);
     }
 }

@@ -47,34 +47,26 @@ internal static class TwinProcess
         var remaining = new Queue<long>(seeds);
         while (remaining.Count > 0)
         {
-            using var child = ChildProcess.Start(remaining.Select(seed => seed.ToString(CultureInfo.InvariantCulture)).Concat(options));
-            try
+            var arguments = remaining.Select(seed => seed.ToString(CultureInfo.InvariantCulture));
+            await using var child = new ChildProcess("dotnet", [ChildProgram.Path, .. arguments, .. options]);
+            for (var (isRunning, read) = (true, 0); isRunning && remaining.TryDequeue(out var seed);)
             {
-                var errors = child.StandardError.ReadToEndAsync();
-                for (var isRunning = true; isRunning && remaining.TryDequeue(out var seed);)
-                {
-                    var verdict = await ReadVerdictAsync(seed, child.StandardOutput, errors).WaitAsync(Deadline);
-                    isRunning = verdict.Summary is not null;
-                    yield return verdict with { Options = options };
-                }
-            }
-            finally
-            {
-                child.Kill();
+                var verdict = await ReadVerdictAsync(seed, child, read);
+                isRunning = verdict.Summary is not null;
+                read += verdict.Problems.Count + 1;
+                yield return verdict with { Options = options };
             }
         }
     }
 
-    private static async Task<Verdict> ReadVerdictAsync(long seed, StreamReader output, Task<string> errors)
+    private static async Task<Verdict> ReadVerdictAsync(long seed, ChildProcess child, int skip)
     {
-        var problems = new List<string>();
-        while (await output.ReadLineAsync() is { } line)
-        {
-            if (line.StartsWith(Done, StringComparison.Ordinal))
-                return new(seed, problems, line);
-            problems.Add(line);
-        }
-        return new(seed, [.. problems, $"The process ended: {(await errors).Trim()}"], Summary: null);
+        static bool IsSummary(string line) => line.StartsWith(Done, StringComparison.Ordinal);
+        await child.ThatAsync(() => child.HasExited || child.Output.Skip(skip).Any(IsSummary), "ends a seed", Deadline);
+        var lines = child.Output.Skip(skip).ToList();
+        return lines.FindIndex(IsSummary) is >= 0 and var end
+            ? new(seed, lines[..end], lines[end])
+            : new(seed, [.. lines, $"The process ended: {string.Join('\n', child.Error).Trim()}"], Summary: null);
     }
 }
 

@@ -8,12 +8,12 @@ namespace CretoAkka.EndToEnd.Tests.Dashboard;
 /// <summary>The demo as its user starts it: four replicas in a process of their own.</summary>
 internal sealed class Demo : IAsyncDisposable
 {
-    private readonly NodeProcess _process;
+    private readonly ChildProcess _process;
     private readonly HttpClient _http = new() { Timeout = Await.Limit };
 
     private readonly string _file;
 
-    private Demo(NodeProcess process, Uri url, string file) => (_process, Url, _file) = (process, url, file);
+    private Demo(ChildProcess process, Uri url, string file) => (_process, Url, _file) = (process, url, file);
 
     /// <summary>Where node-1 serves HTTP.</summary>
     public Uri Url { get; }
@@ -42,7 +42,7 @@ internal sealed class Demo : IAsyncDisposable
         await File.WriteAllTextAsync(file, "creto.circuit-breaker.timeout = 10s");
         string[] where = port is { } first ? ["--http-port", first.ToString(CultureInfo.InvariantCulture)] : [];
         string[] what = control ? ["--control"] : [];
-        var process = NodeProcess.Start(
+        var process = CretoTool.Start(
             ["--plain", "--tour", "none", "--duration", "infinite", "--config", file, .. where, .. what]);
         var url = await process.UrlAsync();
         await process.SaysAsync("ends:");

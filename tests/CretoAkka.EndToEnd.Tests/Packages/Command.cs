@@ -35,54 +35,43 @@ internal static class Command
     /// <summary>Runs the .NET command line where it must not end with 0.</summary>
     public static async Task<string> FailAsync(string folder, params string[] arguments)
     {
-        var (status, said) = await StartAsync(DotNet, folder, arguments);
-        Assert.True(status != 0, $"dotnet {string.Join(' ', arguments)} did not fail.\n{said}");
-        return said;
+        await using var command = StartDotNet(folder, arguments);
+        var status = await command.ExitAsync();
+        Assert.True(status != 0, $"dotnet {string.Join(' ', arguments)} did not fail.\n{command.AllOutput}");
+        return command.AllOutput;
     }
 
-    /// <summary>Runs a program; fails the test unless it ends with 0.</summary>
-    /// <returns>What it said.</returns>
+    /// <summary>Runs a program, and returns its output. Fails the test unless it ends with 0.</summary>
     public static async Task<string> RunAsync(string program, string folder, params string[] arguments)
     {
-        var (status, said) = await StartAsync(program, folder, arguments);
-        Assert.True(status == 0, $"{program} {string.Join(' ', arguments)}\n{said}");
-        return said;
+        await using var command = Start(program, folder, arguments);
+        Assert.True(await command.ExitAsync() == 0, $"{program} {string.Join(' ', arguments)}\n{command.AllOutput}");
+        return command.AllOutput;
     }
 
-    private static async Task<(int Status, string Said)> StartAsync(string program, string folder, string[] arguments)
-    {
-        using var process = Process.Start(Begin(program, folder, arguments))!;
-        var error = process.StandardError.ReadToEndAsync();
-        using var limit = new CancellationTokenSource(Limit);
-        var output = await process.StandardOutput.ReadToEndAsync(limit.Token);
-        await process.WaitForExitAsync(limit.Token);
-        return (process.ExitCode, output + await error);
-    }
+    /// <summary>Starts the .NET command line, without waiting for its end.</summary>
+    public static ChildProcess StartDotNet(string folder, params string[] arguments) =>
+        Start(DotNet, folder, arguments);
 
-    /// <summary>How to start a program, without what these tests' own environment says to .NET.</summary>
-    public static ProcessStartInfo Begin(string program, string folder, string[] arguments)
+    private static ChildProcess Start(string program, string folder, string[] arguments) =>
+        new(program, arguments, start => Isolate(start, folder)) { Limit = Limit };
+
+    private static void Isolate(ProcessStartInfo start, string folder)
     {
-        var start = new ProcessStartInfo(program, arguments)
-        {
-            WorkingDirectory = folder,
-            UseShellExecute = false,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+        start.WorkingDirectory = folder;
         foreach (var name in start.Environment.Keys.Where(IsStray).ToList())
             start.Environment.Remove(name);
         start.Environment["DOTNET_ROOT"] = DotNetRoot;
         start.Environment["DOTNET_CLI_UI_LANGUAGE"] = "en";
         start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
         if (MachineOf(folder) is not { } machine)
-            return start;
+            return;
         start.Environment["NUGET_PACKAGES"] = Path.Combine(machine, Cache);
         start.Environment["DOTNET_CLI_HOME"] = Path.Combine(machine, Home);
         start.Environment["DOTNET_ADD_GLOBAL_TOOLS_TO_PATH"] = "false";
         start.Environment["DOTNET_GENERATE_ASPNET_CERTIFICATE"] = "false";
         start.Environment["DOTNET_NOLOGO"] = "true";
         start.Environment["RunAnalyzersDuringBuild"] = "false"; // They have seen these sources already.
-        return start;
     }
 
     private static string? MachineOf(string? folder) =>

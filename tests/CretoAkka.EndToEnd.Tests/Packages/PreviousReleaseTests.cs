@@ -31,21 +31,21 @@ public sealed class PreviousReleaseTests(PackageFeed feed)
         var sources = WorkingCopy.FilesIn("src/samples/ActorRaft", ".cs").ToArray();
         var (before, today) = await BuildBothAsync("4a1982ae", ["CretoAkka"], sources);
         var ports = string.Join(',', Enumerable.Range(0, 3).Select(_ => NodeFiles.FreePort()));
-        RunningCommand Start(string program, string name) =>
-            RunningCommand.DotNet(Path.GetDirectoryName(program)!, program, "member", name, ports);
-        await using RunningCommand first = Start(today, "node-1"), second = Start(today, "node-2");
+        ChildProcess Start(string program, string name) =>
+            Command.StartDotNet(Path.GetDirectoryName(program)!, program, "member", name, ports);
+        await using ChildProcess first = Start(today, "node-1"), second = Start(today, "node-2");
         await NextToCommitAsync([first, second]);
         await using var old = Start(before, "node-3");
         await old.SaysAsync("this node has no keys");
-        RunningCommand[] members = [first, second, old];
+        ChildProcess[] members = [first, second, old];
 
         var leader = await NextToCommitAsync(members);
         var others = Array.FindAll(members, member => member != leader);
-        leader.Kill();
+        await leader.KillAsync();
         await NextToCommitAsync(others);
 
         // Akka logs the end of the killed leader's connection as an error, also without the library.
-        var lines = others.SelectMany(member => member.Output)
+        var lines = others.SelectMany(member => member.Lines)
             .Where(line => !line.EndsWith("/endpointWriter] Disassociated", StringComparison.Ordinal)).ToList();
         Assert.All(lines, line => Assert.DoesNotContain("[ERROR]", line, StringComparison.Ordinal));
         if (leader != old) // On a busy machine the old node can take the lead, and the others then do get advice.
@@ -71,15 +71,15 @@ public sealed class PreviousReleaseTests(PackageFeed feed)
         var (before, today) = await BuildBothAsync(
             "f17b65f0", ["CretoAkka"], "tests/CretoAkka.EndToEnd.Tests/Packages/OrderlyStop.cs.in");
         var port = $"{NodeFiles.FreePort()}";
-        await using var sender = RunningCommand.DotNet(Path.GetDirectoryName(before)!, before, "sender", "0", port);
+        await using var sender = Command.StartDotNet(Path.GetDirectoryName(before)!, before, "sender", "0", port);
         List<string> handled = [];
         for (var process = 0; process < 2; process++)
         {
-            await using var receiver = RunningCommand.DotNet(Path.GetDirectoryName(today)!, today, "receiver", port);
+            await using var receiver = Command.StartDotNet(Path.GetDirectoryName(today)!, today, "receiver", port);
             await receiver.SaysAsync($"> {handled.Count + 300}");
             await receiver.TypeAsync("stop");
             await receiver.ExitAsync();
-            handled.AddRange(receiver.Output.Where(line => line.StartsWith("> ", StringComparison.Ordinal)));
+            handled.AddRange(receiver.Lines.Where(line => line.StartsWith("> ", StringComparison.Ordinal)));
         }
 
         Assert.Equal(Enumerable.Range(0, handled.Count).Select(number => $"> {number}"), handled);
@@ -88,16 +88,16 @@ public sealed class PreviousReleaseTests(PackageFeed feed)
     private static async Task<string[]> AnswersAsync(string sender, string receiver)
     {
         var port = $"{NodeFiles.FreePort()}";
-        await using var receiving = RunningCommand.DotNet(Path.GetDirectoryName(receiver)!, receiver, "receiver", port);
+        await using var receiving = Command.StartDotNet(Path.GetDirectoryName(receiver)!, receiver, "receiver", port);
         await receiving.SaysAsync("started");
-        await using var sending = RunningCommand.DotNet(Path.GetDirectoryName(sender)!, sender, "sender", "0", port);
+        await using var sending = Command.StartDotNet(Path.GetDirectoryName(sender)!, sender, "sender", "0", port);
         await sending.SaysAsync("> votes got");
-        return [.. sending.Output.Where(line => line.StartsWith("> ", StringComparison.Ordinal))];
+        return [.. sending.Lines.Where(line => line.StartsWith("> ", StringComparison.Ordinal))];
     }
 
-    private static async Task<RunningCommand> NextToCommitAsync(RunningCommand[] members)
+    private static async Task<ChildProcess> NextToCommitAsync(ChildProcess[] members)
     {
-        var commits = Array.ConvertAll(members, member => member.SaysAsync("committed", skip: member.Output.Count));
+        var commits = Array.ConvertAll(members, member => member.SaysAsync("committed", skip: member.Lines.Count));
         var first = await Task.WhenAny(commits);
         await first;
         return members[Array.IndexOf(commits, first)];

@@ -10,12 +10,12 @@ internal sealed class TutorialReader(PackageFeed feed) : IAsyncDisposable
     private const string Page = "docs/tutorial.md";
 
     private readonly Queue<Fence> _fences = new(Pages.Fences(Page, WorkingCopy.Read(Page)));
-    private readonly Dictionary<string, RunningCommand> _nodes = [];
+    private readonly Dictionary<string, ChildProcess> _nodes = [];
     private readonly NodeFiles _ports = new();
     private readonly string _root = Path.GetDirectoryName(feed.Clone)!;
     private string _folder = Path.GetDirectoryName(feed.Clone)!;
 
-    public IReadOnlyDictionary<string, RunningCommand> Nodes => _nodes;
+    public IReadOnlyDictionary<string, ChildProcess> Nodes => _nodes;
 
     /// <summary>The output of the last command that has run to its end.</summary>
     public string LastOutput { get; private set; } = "";
@@ -50,7 +50,7 @@ internal sealed class TutorialReader(PackageFeed feed) : IAsyncDisposable
             var parts = shown.Split(["...", "ConnectionLost"], StringSplitOptions.None).Select(Regex.Escape);
             var pattern = new Regex($"^{string.Join(".*", parts)}$", RegexOptions.None, Await.Limit);
             foreach (var node in nodes)
-                await _nodes[node].SaysAsync(shown, pattern.IsMatch);
+                await _nodes[node].ThatAsync(() => _nodes[node].Lines.Any(pattern.IsMatch), $"says '{shown}'");
         }
     }
 
@@ -93,7 +93,7 @@ internal sealed class TutorialReader(PackageFeed feed) : IAsyncDisposable
                 File.Delete(Assert.Single(Directory.GetFiles(_folder, file)));
                 break;
             case ["dotnet", "run", "--no-build", var node, ..]:
-                _nodes.Add(node, RunningCommand.DotNet(_folder, words[1..]));
+                _nodes.Add(node, Command.StartDotNet(_folder, words[1..]));
                 break;
             case ["dotnet", "new", _, "-o", var project, ..]:
                 await Command.DotNetAsync(_folder, words[1..]);

@@ -22,8 +22,8 @@ public sealed class UseTests(PackageFeed feed)
             await File.WriteAllTextAsync(file, WithFreePorts(await File.ReadAllTextAsync(file), ports));
         await Command.DotNetAsync(folder, "build", "-nologo", "-v:q"); // Two at once would build into one folder.
 
-        await using var one = RunningCommand.DotNet(folder, "run", "--no-build");
-        await using var two = RunningCommand.DotNet(folder, "run", "--no-build", "node-2.conf");
+        await using var one = Command.StartDotNet(folder, "run", "--no-build");
+        await using var two = Command.StartDotNet(folder, "run", "--no-build", "node-2.conf");
 
         await one.SaysAsync(" INF] PeerCircuits "); // The end of a time, a level and a source.
         await one.SaysAsync(" INF] host: Application started");
@@ -37,7 +37,7 @@ public sealed class UseTests(PackageFeed feed)
         Assert.Contains("<html", await http.GetStringAsync("/circuits"), StringComparison.Ordinal);
         Assert.Equal(await http.GetStringAsync("/circuits"), await http.GetStringAsync("/"));
 
-        two.Kill();
+        await two.KillAsync();
         await AssertNoStartAsync(folder, $"akka.remote.dot-netty.tcp.port = {Port(ports, "2551")}", "Cannot listen on");
         await AssertNoStartAsync(folder, $"akka.remote.dot-netty.tcp.port = 0, http.url = \"{http.BaseAddress}\"", "Failed to bind");
         await AssertNoStartAsync(folder, "creto.circuit-breaker.timout = 1s", "did you mean");
@@ -53,7 +53,7 @@ public sealed class UseTests(PackageFeed feed)
 
         await AddPackageAsync(folder);
 
-        await using var program = RunningCommand.DotNet(folder, "run");
+        await using var program = Command.StartDotNet(folder, "run");
         await program.SaysAsync(Arrived);
     }
 
@@ -78,7 +78,7 @@ public sealed class UseTests(PackageFeed feed)
 
         await ReadmeAsync(folder, "dotnet add reference");
 
-        await using var program = RunningCommand.DotNet(folder, "run");
+        await using var program = Command.StartDotNet(folder, "run");
         await program.SaysAsync(Arrived);
     }
 
@@ -152,10 +152,10 @@ public sealed class UseTests(PackageFeed feed)
     {
         await File.WriteAllTextAsync(Path.Combine(folder, "wrong.conf"), $"include \"node-2.conf\"\n{setting}");
 
-        await using var node = RunningCommand.DotNet(folder, "run", "--no-build", "wrong.conf");
+        await using var node = Command.StartDotNet(folder, "run", "--no-build", "wrong.conf");
 
         Assert.Equal(1, await node.ExitAsync());
-        Assert.StartsWith("error: ", Assert.Single(node.Output, line => line.Contains(cause, StringComparison.Ordinal)), StringComparison.Ordinal);
+        Assert.StartsWith("error: ", Assert.Single(node.Lines, line => line.Contains(cause, StringComparison.Ordinal)), StringComparison.Ordinal);
     }
 
     private static string WithFreePorts(string text, NodeFiles ports) =>

@@ -6,7 +6,7 @@ namespace CretoAkka.EndToEnd.Tests.Samples;
 public sealed class ClusteredNodeTests : IAsyncLifetime
 {
     private readonly int[] _ports = [NodeFiles.FreePort(), NodeFiles.FreePort(), NodeFiles.FreePort()];
-    private readonly SampleProcess[] _nodes = new SampleProcess[3];
+    private readonly ChildProcess[] _nodes = new ChildProcess[3];
 
     public Task InitializeAsync()
     {
@@ -49,8 +49,8 @@ public sealed class ClusteredNodeTests : IAsyncLifetime
             await _nodes[i].DisposeAsync();
             Restart(i, arguments);
             await AllHearEachOtherAsync();
-            Assert.DoesNotContain(_nodes.SelectMany(node => node.Output), IsAdviceToRestart);
-            Assert.DoesNotContain(_nodes.SelectMany(node => node.Output), line => line.Contains("max-unknown-peers", StringComparison.Ordinal));
+            Assert.DoesNotContain(_nodes.SelectMany(node => node.Lines), IsAdviceToRestart);
+            Assert.DoesNotContain(_nodes.SelectMany(node => node.Lines), line => line.Contains("max-unknown-peers", StringComparison.Ordinal));
         }
     }
 
@@ -64,7 +64,7 @@ public sealed class ClusteredNodeTests : IAsyncLifetime
 
         await _nodes[2].SaysAsync("Welcome from");
         await AllHearEachOtherAsync();
-        Assert.DoesNotContain(_nodes.SelectMany(node => node.Output), IsAdviceToRestart);
+        Assert.DoesNotContain(_nodes.SelectMany(node => node.Lines), IsAdviceToRestart);
     }
 
     private static bool IsAdviceToRestart(string line) =>
@@ -74,17 +74,17 @@ public sealed class ClusteredNodeTests : IAsyncLifetime
     private void Restart(int index, params string[] arguments) =>
         Start(index, _ports.Where(port => port != _ports[index]), arguments);
 
-    private void Start(int index, IEnumerable<int> seeds, params string[] arguments) => _nodes[index] = SampleProcess.Start(
+    private void Start(int index, IEnumerable<int> seeds, params string[] arguments) => _nodes[index] = BuiltSample.Start(
         "ClusteredNode", ["--node", $"node-{index + 1}", "--port", $"{_ports[index]}", "--seeds", string.Join(',', seeds), .. arguments]);
 
     private async Task AllHearEachOtherAsync()
     {
-        var seen = _nodes.Select(node => node.Output.Count).ToList();
+        var seen = _nodes.Select(node => node.Lines.Count).ToList();
         foreach (var (index, node) in _nodes.Index())
         foreach (var other in Enumerable.Range(0, _nodes.Length).Where(other => other != index))
         {
             await node.ThatAsync(
-                () => node.Output.Skip(seen[index]).Any(line => line.StartsWith($"node-{other + 1} says", StringComparison.Ordinal)),
+                () => node.Lines.Skip(seen[index]).Any(line => line.StartsWith($"node-{other + 1} says", StringComparison.Ordinal)),
                 $"hears node-{other + 1}");
         }
     }

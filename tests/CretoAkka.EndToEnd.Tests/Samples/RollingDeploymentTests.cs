@@ -14,8 +14,8 @@ public sealed class RollingDeploymentTests : IAsyncLifetime
     private static readonly int[] Members = [1, 2, 3];
 
     private readonly TemporaryDirectory _folder = new();
-    private readonly List<SampleProcess> _started = [];
-    private readonly Dictionary<int, (SampleProcess Process, int Port)> _nodes = [];
+    private readonly List<ChildProcess> _started = [];
+    private readonly Dictionary<int, (ChildProcess Process, int Port)> _nodes = [];
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -109,7 +109,7 @@ public sealed class RollingDeploymentTests : IAsyncLifetime
               gossip-interval = 200ms, leader-actions-interval = 200ms, allow-weakly-up-members = 1s
             }
             """;
-        var process = SampleProcess.Start(
+        var process = BuiltSample.Start(
             program,
             "--node", $"node-{member}", "--port", $"{port}", "--seeds", string.Join(',', seeds), "--hocon", hocon);
         _started.Add(process);
@@ -128,9 +128,9 @@ public sealed class RollingDeploymentTests : IAsyncLifetime
 
     private List<int> Numbers(int sender, int receiver) => Numbers(sender, _nodes[receiver].Process);
 
-    private static List<int> Numbers(int sender, SampleProcess receiver) =>
+    private static List<int> Numbers(int sender, ChildProcess receiver) =>
     [
-        .. receiver.Output.Where(line => line.StartsWith($"node-{sender} says ", StringComparison.Ordinal))
+        .. receiver.Lines.Where(line => line.StartsWith($"node-{sender} says ", StringComparison.Ordinal))
             .Select(line => int.Parse(line.Split(' ')[2], CultureInfo.InvariantCulture)),
     ];
 }

@@ -9,9 +9,9 @@ public sealed class SamplesTests
     public async Task Bare_nodes_of_hocon_alone_tell_each_other_and_end_by_ctrl_c()
     {
         using var files = new NodeFiles();
-        await using var one = SampleProcess.Start("BareNode", files.Write("node-1", "node-2", NodeFiles.OpensSoon));
+        await using var one = BuiltSample.Start("BareNode", files.Write("node-1", "node-2", NodeFiles.OpensSoon));
         await one.SaysAsync("node-2 Open: 0 delivered"); // It runs first, and alone.
-        await using var two = SampleProcess.Start("BareNode", files.Write("node-2", "node-1"));
+        await using var two = BuiltSample.Start("BareNode", files.Write("node-2", "node-1"));
 
         await one.SaysAsync("the first vote: node-2: ");
         await two.SaysAsync("the first vote: node-1: ");
@@ -32,14 +32,14 @@ public sealed class SamplesTests
             "node-1",
             "node-2",
             $"{NodeFiles.OpensSoon}\ncreto {{ circuit-breaker.timeout = 10m, memory.directory = \"{memory}\" }}");
-        await using (var killed = SampleProcess.Start("BareNode", file))
+        await using (var killed = BuiltSample.Start("BareNode", file))
         {
             await killed.SaysAsync("node-2 Open: ");
             await Await.ThatAsync(
                 () => Directory.EnumerateFiles(memory, "snapshot-*").Any(HasTheCircuit), "the circuit is stored");
         }
 
-        await using var next = SampleProcess.Start("BareNode", file);
+        await using var next = BuiltSample.Start("BareNode", file);
 
         await next.SaysAsync("Open because of Recalled"); // The event may come before the sample has subscribed.
 
@@ -52,11 +52,11 @@ public sealed class SamplesTests
     public async Task A_bare_node_says_in_a_sentence_what_is_wrong_with_its_file()
     {
         using var files = new NodeFiles();
-        await using var node = SampleProcess.Start(
+        await using var node = BuiltSample.Start(
             "BareNode", files.Write("node-1", "node-2", "creto.circuit-breaker.timeout = 30"));
 
         Assert.Equal(2, await node.ExitAsync());
-        Assert.Contains("creto.circuit-breaker.timeout is 30; expected a duration", Assert.Single(node.Output), StringComparison.Ordinal);
+        Assert.Contains("creto.circuit-breaker.timeout is 30; expected a duration", Assert.Single(node.Lines), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -77,21 +77,21 @@ public sealed class SamplesTests
     {
         var (first, second) = (NodeFiles.FreePort(), NodeFiles.FreePort());
         string[] other = ["node-2", $"{second}", $"node-1=127.0.0.1:{first}"];
-        await using var one = SampleProcess.Start(
+        await using var one = BuiltSample.Start(
             "OwnConnections", "node-1", $"{first}", $"node-2=127.0.0.1:{second}");
-        await using (var two = SampleProcess.Start("OwnConnections", other))
+        await using (var two = BuiltSample.Start("OwnConnections", other))
         {
             await one.DeliversAsync("node-2", 20);
             await two.DeliversAsync("node-1", 20);
 
-            two.Freeze();
+            two.Hang();
             await one.SaysAsync("node-2 Open: ");
             two.Resume();
             await one.SaysAsync("CircuitClosed { Peer = node-2");
             Assert.False(one.HasSaid("votes are missing") || two.HasSaid("votes are missing"));
         }
 
-        await using var again = SampleProcess.Start("OwnConnections", other); // The first was killed.
+        await using var again = BuiltSample.Start("OwnConnections", other); // The first was killed.
         await again.SaysAsync("the first vote: ");
         await again.DeliversAsync("node-1", 20);
         one.Interrupt();
@@ -102,7 +102,7 @@ public sealed class SamplesTests
     [Fact]
     public async Task A_hosted_node_ends_once_its_health_was_degraded_and_is_good_again()
     {
-        await using var node = SampleProcess.Start("HostedNode");
+        await using var node = BuiltSample.Start("HostedNode");
 
         Assert.Equal(0, await node.ExitAsync());
         Assert.Equal(
@@ -111,8 +111,8 @@ public sealed class SamplesTests
                 "circuit-breakers: Degraded. Cut off: node-4.",
                 "circuit-breakers: Healthy. No peer is cut off.",
             ],
-            node.Output.Where(line => line.StartsWith("circuit-breakers", StringComparison.Ordinal)));
-        Assert.True(node.HasSaid("'node-4' did not answer within"), string.Join('\n', node.Output));
+            node.Lines.Where(line => line.StartsWith("circuit-breakers", StringComparison.Ordinal)));
+        Assert.True(node.HasSaid("'node-4' did not answer within"), string.Join('\n', node.Lines));
     }
 
     [Theory]
@@ -120,22 +120,22 @@ public sealed class SamplesTests
     [InlineData("--plain")]
     public async Task The_actor_raft_commits_again_under_another_leader_and_prints_the_pause(params string[] arguments)
     {
-        await using var sample = SampleProcess.Start("ActorRaft", arguments);
+        await using var sample = BuiltSample.Start("ActorRaft", arguments);
 
         Assert.Equal(0, await sample.ExitAsync());
 
         Assert.Matches(
             @"(?s)no Raft for production.*(node-.) committed entry \d+, and is killed\n.*(?!\1)node-. committed entry \d+ after a pause of \d+ ms",
-            string.Join('\n', sample.Output));
+            string.Join('\n', sample.Lines));
     }
 
     [Fact]
     public async Task Calls_go_to_the_best_of_the_others_at_once_when_a_circuit_is_open()
     {
-        await using var client = SampleProcess.Start("CallingClient");
+        await using var client = BuiltSample.Start("CallingClient");
 
         Assert.Equal(0, await client.ExitAsync());
-        string[] output = [.. client.Output];
+        string[] output = [.. client.Lines];
         // Three fail, and more where this machine stands still so long that a failure is not the peer's.
         var failed = output[..6].TakeWhile(line => line.Contains("CircuitTimeoutException, so", StringComparison.Ordinal)).Count();
         Assert.InRange(failed, 3, 5);

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
 
@@ -30,16 +29,10 @@ public sealed class HistoryTests
     [Trait("Category", "Long")]
     public async Task One_seed_gives_the_same_history_in_another_process()
     {
-        var start = new ProcessStartInfo("dotnet", [typeof(History).Assembly.Location, "7"]) { UseShellExecute = false, RedirectStandardOutput = true };
-        using var child = Process.Start(start)!;
-        try
-        {
-            Assert.Equal(OfSeven.Value, await child.StandardOutput.ReadToEndAsync().WaitAsync(TimeSpan.FromMinutes(3)));
-        }
-        finally
-        {
-            child.Kill();
-        }
+        await using var child = new ChildProcess("dotnet", [typeof(History).Assembly.Location, "7"]);
+        await child.ExitAsync();
+
+        Assert.Equal(OfSeven.Value, string.Join('\n', child.Output));
     }
 
     private static IEnumerable<string> Votes(string history) =>

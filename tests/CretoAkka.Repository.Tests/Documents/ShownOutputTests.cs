@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace CretoAkka.Repository.Tests.Documents;
 
 public sealed class ShownOutputTests
@@ -15,27 +13,19 @@ public sealed class ShownOutputTests
             .Replace("2551", "0", StringComparison.Ordinal)
             .Replace("2552", $"{NodeFiles.FreePort()}", StringComparison.Ordinal);
 
-        using var program = Start(new Snippet(code));
-        try
-        {
-            var output = await program.StandardOutput.ReadToEndAsync().WaitAsync(Await.Limit);
-            await program.WaitForExitAsync().WaitAsync(Await.Limit);
+        await using var program = Start(new Snippet(code));
+        var status = await program.ExitAsync();
 
-            Assert.Equal(shown, output.Split(Environment.NewLine).Where(shown.Contains));
-            Assert.Equal(0, program.ExitCode);
-        }
-        finally
-        {
-            program.Kill();
-        }
+        Assert.Equal(shown, program.Output.Where(shown.Contains));
+        Assert.Equal(0, status);
     }
 
     // The program lies beside this assembly, and so finds the same dependencies.
-    private static Process Start(Snippet snippet)
+    private static ChildProcess Start(Snippet snippet)
     {
         var program = Path.Combine(AppContext.BaseDirectory, "ShownProgram.exe");
         var runtime = Path.ChangeExtension(typeof(Snippet).Assembly.Location, "runtimeconfig.json");
         snippet.Save(program);
-        return Process.Start(new ProcessStartInfo("dotnet", ["exec", "--runtimeconfig", runtime, program]) { UseShellExecute = false, RedirectStandardOutput = true })!;
+        return new("dotnet", ["exec", "--runtimeconfig", runtime, program]);
     }
 }

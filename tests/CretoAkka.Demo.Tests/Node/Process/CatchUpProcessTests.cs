@@ -21,7 +21,7 @@ public sealed class CatchUpProcessTests(ITestOutputHelper output) : IAsyncLifeti
 
     private readonly ReplicaGroupProcesses _group = new();
     private readonly HttpClient _http = new() { Timeout = Await.Limit };
-    private NodeProcess? _load;
+    private ChildProcess? _load;
 
     public Task InitializeAsync() => Task.CompletedTask;
 

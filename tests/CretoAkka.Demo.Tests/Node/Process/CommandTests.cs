@@ -17,7 +17,7 @@ public sealed class CommandTests
     [Fact]
     public async Task Operations_on_standard_input_print_what_was_read_alone()
     {
-        await using var node = NodeProcess.Start("--input", "-");
+        await using var node = CretoTool.Start("--input", "-");
         await node.WriteAsync("PUT a 1\nPUT b two words\r\n# read\n\nGO a\nGET a\nGET b\n");
 
         Assert.True(await node.ExitAsync() == 0, node.AllOutput);
@@ -33,7 +33,7 @@ public sealed class CommandTests
     [SignalFact]
     public async Task An_input_that_is_closed_is_one_sentence_and_status_2()
     {
-        await using var node = NodeProcess.StartWithoutInput("--input", "-");
+        await using var node = CretoTool.StartWithoutInput("--input", "-");
 
         Assert.Equal(2, await node.ExitAsync());
 
@@ -48,7 +48,7 @@ public sealed class CommandTests
         var first = ports.First;
         ports.Dispose();
         using var taken = HttpPorts.Take(first + 1, 1);
-        await using var node = NodeProcess.Start("--http-port", $"{first}");
+        await using var node = CretoTool.Start("--http-port", $"{first}");
 
         Assert.Equal(2, await node.ExitAsync());
 
@@ -63,7 +63,7 @@ public sealed class CommandTests
         using var directory = new TemporaryDirectory();
         using var taken = new Loopback();
         new ClusterFiles(4, taken.Port, FreePorts.One()).Write(directory.Path);
-        await using var node = NodeProcess.Start("replica", "--config", directory["node-1.conf"]);
+        await using var node = CretoTool.Start("replica", "--config", directory["node-1.conf"]);
 
         Assert.Equal(2, await node.ExitAsync());
 
@@ -82,7 +82,7 @@ public sealed class CommandTests
         using var directory = new TemporaryDirectory();
         new ClusterFiles(4, FreePorts.One(), FreePorts.One()).Write(directory.Path);
         await File.AppendAllLinesAsync(directory["node-1.conf"], [setting]);
-        await using var node = NodeProcess.Start("replica", "--config", directory["node-1.conf"]);
+        await using var node = CretoTool.Start("replica", "--config", directory["node-1.conf"]);
 
         Assert.Equal(2, await node.ExitAsync());
 
@@ -96,7 +96,7 @@ public sealed class CommandTests
     [InlineData("config", "show", "no-such-file.conf")]
     public async Task An_invalid_command_line_prints_one_error_and_exits_with_status_2(params string[] arguments)
     {
-        await using var node = NodeProcess.Start(arguments);
+        await using var node = CretoTool.Start(arguments);
 
         Assert.Equal(2, await node.ExitAsync());
 
@@ -111,9 +111,9 @@ public sealed class CommandTests
         await File.WriteAllTextAsync(file, "creto.circuit-breaker.timeout = 7s");
         try
         {
-            await using var check = NodeProcess.Start("config", "check", file);
+            await using var check = CretoTool.Start("config", "check", file);
             Assert.Equal(0, await check.ExitAsync());
-            await using var show = NodeProcess.Start("config", "show", file);
+            await using var show = CretoTool.Start("config", "show", file);
             Assert.Equal(0, await show.ExitAsync());
 
             Assert.Contains("no problems", Assert.Single(check.Output), StringComparison.Ordinal);
@@ -134,7 +134,7 @@ public sealed class CommandTests
         await File.WriteAllTextAsync(file, "creto.circuit-breaker.timeout = never");
         try
         {
-            await using var node = NodeProcess.Start("--config", file);
+            await using var node = CretoTool.Start("--config", file);
 
             Assert.Equal(2, await node.ExitAsync());
 

@@ -12,7 +12,7 @@ public sealed class CutLinkTests
     public async Task Between_real_processes_only_a_detour_delivers_across_a_cut_link()
     {
         using var folder = new TemporaryDirectory();
-        await using var experiment = NodeProcess.Start("experiment", "cut-link", "--quick", "--out", folder.Path);
+        await using var experiment = CretoTool.Start("experiment", "cut-link", "--quick", "--out", folder.Path);
         await experiment.ExitAsync();
 
         var table = Path.Combine(folder.Path, "cut-link.csv");

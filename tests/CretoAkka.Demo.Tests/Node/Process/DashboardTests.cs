@@ -15,7 +15,7 @@ public sealed class DashboardTests
     [PrometheusFact]
     public async Task Every_query_of_the_dashboard_has_data_while_the_demo_runs()
     {
-        await using var node = NodeProcess.Start("--plain", "--tour", "none", "--duration", "infinite");
+        await using var node = CretoTool.Start("--plain", "--tour", "none", "--duration", "infinite");
         await using var server = new PrometheusServer((await node.UrlAsync()).Port);
         await server.ReadyAsync();
         await Await.ThatAsync(() => server.CountAsync("circuit_breaker_state").Result == 12, "all is scraped", Limit);

@@ -25,7 +25,7 @@ public sealed class DemoTests : IDisposable
         using var directory = new TemporaryDirectory();
         var file = directory["slow-start.conf"];
         await File.WriteAllTextAsync(file, SlowStart);
-        await using var node = NodeProcess.Start("--tour", "none", "--duration", "infinite", "--config", file);
+        await using var node = CretoTool.Start("--tour", "none", "--duration", "infinite", "--config", file);
         var urls = Urls(await node.UrlAsync());
 
         await RetryAsync(() => _http.PutAsync(new Uri(urls[0], "/kv/a"), new StringContent("1")));
@@ -42,7 +42,7 @@ public sealed class DemoTests : IDisposable
         var file = directory["slow-start.conf"];
         await File.WriteAllTextAsync(file, SlowStart);
         // Without --plain too: a pipe is no terminal.
-        await using var node = NodeProcess.Start("--tour", "none", "--duration", "5s", "--config", file);
+        await using var node = CretoTool.Start("--tour", "none", "--duration", "5s", "--config", file);
 
         Assert.True(await node.ExitAsync() == 0, node.AllOutput);
 
@@ -60,7 +60,7 @@ public sealed class DemoTests : IDisposable
     [Trait("Category", "Long")]
     public async Task The_tour_opens_and_closes_every_observers_circuits_and_quarantines_a_liar_while_users_go_on()
     {
-        await using var node = NodeProcess.Start("--plain", "--duration", "infinite");
+        await using var node = CretoTool.Start("--plain", "--duration", "infinite");
         var urls = Urls(await node.UrlAsync());
         await node.SaysAsync("all replicas are healthy");
         await WriteAndReadAsync(urls, "healthy");
@@ -105,7 +105,7 @@ public sealed class DemoTests : IDisposable
     [Trait("Category", "Long")]
     public async Task Ctrl_C_ends_with_the_summary()
     {
-        await using var node = NodeProcess.Start("--plain", "--tour", "none", "--duration", "infinite");
+        await using var node = CretoTool.Start("--plain", "--tour", "none", "--duration", "infinite");
         var url = await node.UrlAsync();
         await PutAsync(url, "a", "1");
 
@@ -119,7 +119,7 @@ public sealed class DemoTests : IDisposable
     [Trait("Category", "Long")]
     public async Task Http_says_what_it_cannot_do()
     {
-        await using var node = NodeProcess.Start("--plain", "--tour", "none", "--duration", "infinite");
+        await using var node = CretoTool.Start("--plain", "--tour", "none", "--duration", "infinite");
         var url = await node.UrlAsync();
 
         var absent = await _http.GetAsync(new Uri(url, "/kv/nowhere"));
@@ -180,5 +180,5 @@ public sealed class DemoTests : IDisposable
         }
     }
 
-    private static long Number(NodeProcess node, string name) => node.Summary.GetProperty(name).GetInt64();
+    private static long Number(ChildProcess node, string name) => node.Summary.GetProperty(name).GetInt64();
 }

@@ -76,7 +76,7 @@ public sealed class ExperimentTests
     [InlineData("experiment", "hung-peer", "--slow")]
     public async Task A_wrong_experiment_is_one_sentence_and_status_2(params string[] arguments)
     {
-        await using var node = NodeProcess.Start(arguments);
+        await using var node = CretoTool.Start(arguments);
 
         Assert.Equal(2, await node.ExitAsync());
 
@@ -86,7 +86,7 @@ public sealed class ExperimentTests
     [Fact]
     public async Task A_process_of_an_experiment_ends_with_its_input()
     {
-        await using var node = NodeProcess.Start("experiment-worker", "{\"Name\":\"node-x\"}");
+        await using var node = CretoTool.Start("experiment-worker", "{\"Name\":\"node-x\"}");
         await node.WriteAsync("");
 
         Assert.True(await node.ExitAsync() == 0, node.AllOutput);

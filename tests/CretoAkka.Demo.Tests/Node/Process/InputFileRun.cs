@@ -36,7 +36,7 @@ public sealed class InputFileRun : IAsyncLifetime
     {
         var input = await WriteAsync("operations.txt", Operations);
         var config = await WriteAsync("node.conf", Settings);
-        await using var node = NodeProcess.StartIn(
+        await using var node = CretoTool.StartIn(
             Folder.FullName, Home.FullName, "--input", input, "--config", config);
         Status = await node.ExitAsync();
         (Output, Error) = (node.Output, node.Error);

@@ -10,7 +10,7 @@ public sealed class OperatorTests
     [SignalFact]
     public async Task Ctrl_C_ends_a_simulation_with_a_sentence()
     {
-        await using var simulation = NodeProcess.Start("simulate", "--seeds", "1..100");
+        await using var simulation = CretoTool.Start("simulate", "--seeds", "1..100");
         await simulation.SaysAsync("/100 runs");
 
         simulation.Interrupt();
@@ -22,7 +22,7 @@ public sealed class OperatorTests
     [SignalFact]
     public async Task Ctrl_C_ends_an_experiment_with_a_sentence()
     {
-        await using var experiment = NodeProcess.Start("experiment", "hung-peer", "--quick");
+        await using var experiment = CretoTool.Start("experiment", "hung-peer", "--quick");
         await Await.ThatAsync(
             () => experiment.Error.Any(line => line.Contains(" of about ", StringComparison.Ordinal)), "it is running");
 
@@ -35,19 +35,19 @@ public sealed class OperatorTests
     [SignalFact]
     public async Task A_circuit_of_the_demo_is_forced_by_its_link_and_watched_until_Ctrl_C()
     {
-        await using var demo = NodeProcess.Start(
+        await using var demo = CretoTool.Start(
             "demo", "--plain", "--tour", "none", "--control", "--duration", "infinite");
         await demo.SaysAsync("#token=");
         var link = demo.Output.SelectMany(line => line.Split(' '))
             .First(word => word.Contains("#token=", StringComparison.Ordinal));
-        await using var watch = NodeProcess.Start("watch", link);
+        await using var watch = CretoTool.Start("watch", link);
         await watch.SaysAsync("node-4 is Closed");
 
-        await using var force = NodeProcess.Start("peers", link, "--force-open", "node-4", "--override-budget");
+        await using var force = CretoTool.Start("peers", link, "--force-open", "node-4", "--override-budget");
         Assert.True(await force.ExitAsync() == 0, force.AllOutput);
         await watch.SaysAsync("node-4 is Open (ForcedOpen)");
 
-        await using var list = NodeProcess.Start("peers", (await demo.UrlAsync()).ToString(), "--json");
+        await using var list = CretoTool.Start("peers", (await demo.UrlAsync()).ToString(), "--json");
         Assert.Equal(0, await list.ExitAsync());
         Assert.Equal("node-1", JsonDocument.Parse(list.Output.Last()).RootElement.GetProperty("node").GetString());
 

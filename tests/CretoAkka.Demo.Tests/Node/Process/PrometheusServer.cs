@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Text.Json;
@@ -26,7 +25,7 @@ internal sealed class PrometheusServer : IAsyncDisposable
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("prometheus-");
     private readonly HttpClient _http = new() { Timeout = Await.Limit };
-    private readonly System.Diagnostics.Process _process;
+    private readonly ChildProcess _process;
 
     /// <summary>Starts one that scrapes four nodes from this port on.</summary>
     public PrometheusServer(int firstPort)
@@ -37,15 +36,12 @@ internal sealed class PrometheusServer : IAsyncDisposable
         Url = new Uri(string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{port}"));
         File.WriteAllText(PathOf("prometheus.yml"), Configuration(firstPort));
         File.Copy(Of("rules.yml"), PathOf("rules.yml"));
-        _process = System.Diagnostics.Process.Start(new ProcessStartInfo(
+        _process = new(
             Promtool.OnPath("prometheus") ?? throw new FileNotFoundException("prometheus is not on PATH."),
             [
                 "--config.file", PathOf("prometheus.yml"), "--storage.tsdb.path", PathOf("data"),
                 "--web.listen-address", Url.Authority, "--log.level", "error",
-            ])
-        {
-            UseShellExecute = false,
-        })!;
+            ]);
     }
 
     private Uri Url { get; }
@@ -66,9 +62,7 @@ internal sealed class PrometheusServer : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        _process.Kill();
-        await _process.WaitForExitAsync();
-        _process.Dispose();
+        await _process.DisposeAsync();
         _http.Dispose();
         _folder.Delete(recursive: true);
     }

@@ -15,7 +15,7 @@ internal sealed class ReplicaGroupProcesses : IAsyncDisposable
     private static int _groups;
 
     private readonly TemporaryDirectory _directory = new();
-    private readonly Dictionary<string, NodeProcess> _processes = [];
+    private readonly Dictionary<string, ChildProcess> _processes = [];
     private readonly int _firstHttp;
 
     public ReplicaGroupProcesses()
@@ -46,7 +46,7 @@ internal sealed class ReplicaGroupProcesses : IAsyncDisposable
     /// <summary>Makes one speak, once it is started again, as a replica of a version to come would.</summary>
     public void Upgrade(string name) => File.AppendAllText(ConfigOf(name), "replica.rehearse-upgrade = on\n");
 
-    public NodeProcess this[string name] => _processes[name];
+    public ChildProcess this[string name] => _processes[name];
 
     public string KeysDirectory => _directory["keys"];
 
@@ -61,7 +61,7 @@ internal sealed class ReplicaGroupProcesses : IAsyncDisposable
     public async Task StartAsync()
     {
         foreach (var name in Names)
-            _processes[name] = NodeProcess.Start("replica", "--config", ConfigOf(name));
+            _processes[name] = CretoTool.Start("replica", "--config", ConfigOf(name));
         foreach (var name in Names)
             Assert.Equal(UrlOf(name), await this[name].UrlAsync());
     }
@@ -70,21 +70,21 @@ internal sealed class ReplicaGroupProcesses : IAsyncDisposable
     public async Task RestartAsync(string name)
     {
         await _processes[name].DisposeAsync();
-        _processes[name] = NodeProcess.Start("replica", "--config", ConfigOf(name));
+        _processes[name] = CretoTool.Start("replica", "--config", ConfigOf(name));
         Assert.True(UrlOf(name) == await this[name].UrlAsync(), this[name].AllOutput);
     }
 
     /// <summary>Gives a replica a new key pair, which each process reads at its next start.</summary>
     public async Task ReplaceKeyAsync(string name)
     {
-        await using var keys = NodeProcess.Start("keys", "--out", _directory["new"]);
+        await using var keys = CretoTool.Start("keys", "--out", _directory["new"]);
         Assert.True(await keys.ExitAsync() == 0, keys.AllOutput);
         foreach (var file in new[] { $"{name}.key", $"{name}.pub" })
             File.Move(_directory[$"new/{file}"], Path.Combine(KeysDirectory, file), overwrite: true);
     }
 
     /// <summary>Clients of all replicas that check what they are told, until they are interrupted.</summary>
-    public NodeProcess Load(string duration) => NodeProcess.Start(
+    public ChildProcess Load(string duration) => CretoTool.Start(
         ["load", .. Names.SelectMany(name => new[] { "--url", $"{UrlOf(name)}" }), "--keys", KeysDirectory,
             "--duration", duration, "--check"]);
 

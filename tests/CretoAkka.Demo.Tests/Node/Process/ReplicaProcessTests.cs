@@ -22,7 +22,7 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
 
     private readonly ReplicaGroupProcesses _group = new();
     private readonly HttpClient _http = new() { Timeout = Await.Limit };
-    private NodeProcess? _load;
+    private ChildProcess? _load;
     private double _usual;
 
     public Task InitializeAsync() => Task.CompletedTask;

@@ -18,7 +18,7 @@ public sealed class SettingsProcessTests : IDisposable
     {
         new ClusterFiles(4, FreePorts.One(), FreePorts.One()).Write(_directory.Path);
         var file = _directory["node-1.conf"];
-        await using var node = NodeProcess.Start("replica", "--config", file);
+        await using var node = CretoTool.Start("replica", "--config", file);
         await node.UrlAsync();
 
         await File.AppendAllTextAsync(file, "creto.dashboard.allow-control = perhaps\n");
@@ -27,7 +27,7 @@ public sealed class SettingsProcessTests : IDisposable
         await SaysAsync(node, "Settings changed: creto.circuit-breaker.timeout 5s -> 9s");
     }
 
-    private static async Task SaysAsync(NodeProcess node, string what)
+    private static async Task SaysAsync(ChildProcess node, string what)
     {
         await Await.ThatAsync(() => HasSaid() || node.HasExited, $"the process says '{what}'");
         Assert.True(HasSaid(), node.AllOutput);

@@ -52,7 +52,7 @@ internal static class RaftFaults
         var leader = group.Leader;
         var seconds = await group.LongestGapAsync(async () =>
         {
-            leader.Process.Freeze();
+            leader.Process.Hang();
             await Await.ThatAsync(() => group.Leader != leader, "another member leads", TimeSpan.FromMinutes(2));
         });
         leader.Process.Resume();
@@ -65,7 +65,7 @@ internal static class RaftFaults
         var (follower, catchUp) = (group.Followers[0], 0.0);
         var gap = await group.LongestGapAsync(async () =>
         {
-            follower.Process.Freeze();
+            follower.Process.Hang();
             await group.CommitsAsync(20 * 25);
             follower.Process.Resume();
             catchUp = await group.CatchUpAsync(follower);

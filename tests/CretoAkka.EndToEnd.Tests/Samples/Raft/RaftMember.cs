@@ -18,7 +18,7 @@ internal sealed class RaftMember(int port, string[] arguments) : IAsyncDisposabl
     private volatile RaftStatus? _status;
     private long _ledAt;
 
-    public SampleProcess Process { get; private set; } = null!;
+    public ChildProcess Process { get; private set; } = null!;
 
     /// <summary>What the running process said last; null: it has not answered yet.</summary>
     public RaftStatus? Status => _status;
@@ -29,7 +29,7 @@ internal sealed class RaftMember(int port, string[] arguments) : IAsyncDisposabl
     public async Task StartAsync()
     {
         (_running, _status) = (new(), null);
-        Process = SampleProcess.Start("RaftNode", [.. arguments, "--port", $"{port}"]);
+        Process = BuiltSample.Start("RaftNode", [.. arguments, "--port", $"{port}"]);
         _ = PollAsync(_running.Token);
         await Process.ThatAsync(() => Status is not null, "answers");
     }

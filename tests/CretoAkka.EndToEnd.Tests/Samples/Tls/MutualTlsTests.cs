@@ -33,14 +33,14 @@ public sealed class MutualTlsTests : IDisposable
 
         using var folder = new NodeFiles();
         using var other = new Authority(folder.Folder);
-        await using var plain = SampleProcess.Start("BareNode", _files.Write("node-3", "node-1", protocol: "akka.tcp"));
+        await using var plain = BuiltSample.Start("BareNode", _files.Write("node-3", "node-1", protocol: "akka.tcp"));
         await using var forged = Start("node-4", "node-1", other.Issue("node-4", Here));
         await plain.SaysAsync("node-1 Open: 0 delivered");
-        await forged.SaysOrEndsAsync("node-1 Open: 0 delivered");
+        await forged.ThatAsync(() => forged.HasSaid("node-1 Open: 0 delivered") || forged.HasExited, "gives up");
         await WithoutCertificateAsync(_files.PortOf("node-1"));
 
         await one.DeliversAsync("node-2", 10);
-        Assert.False(one.HasSaid("vote: node-3") || one.HasSaid("vote: node-4"), string.Join('\n', one.Output));
+        Assert.False(one.HasSaid("vote: node-3") || one.HasSaid("vote: node-4"), string.Join('\n', one.Lines));
     }
 
     // That a node stops itself here and in the next test is Akka.Remote's decision, and what docs/security.md warns of.
@@ -53,8 +53,8 @@ public sealed class MutualTlsTests : IDisposable
 
         await one.SaysAsync("Hostname validation failed");
         Assert.Equal(0, await one.ExitAsync());
-        Assert.True(one.HasSaid("TlsHandshakeFailureReason"), string.Join('\n', one.Output));
-        Assert.False(two.HasSaid("vote: node-1"), string.Join('\n', two.Output));
+        Assert.True(one.HasSaid("TlsHandshakeFailureReason"), string.Join('\n', one.Lines));
+        Assert.False(two.HasSaid("vote: node-1"), string.Join('\n', two.Lines));
     }
 
     [UnixFact]
@@ -74,7 +74,7 @@ public sealed class MutualTlsTests : IDisposable
         }
 
         Assert.Equal(0, await exit);
-        Assert.True(one.HasSaid("TLS handshake failed"), string.Join('\n', one.Output));
+        Assert.True(one.HasSaid("TLS handshake failed"), string.Join('\n', one.Lines));
     }
 
     // TLS 1.3 tells the client later that its silence was not accepted: when it reads.
@@ -91,6 +91,6 @@ public sealed class MutualTlsTests : IDisposable
         });
     }
 
-    private SampleProcess Start(string node, string peer, string certificate) => SampleProcess.Start(
+    private ChildProcess Start(string node, string peer, string certificate) => BuiltSample.Start(
         "BareNode", _authority.Environment, Tls, _files.Write(node, peer, certificate, "akka.ssl.tcp"));
 }
