@@ -13,7 +13,7 @@ public sealed class FalseAnswerTests : VirtualNetworkTest
     [Fact]
     public void Acknowledging_an_unsent_message_fails_the_peer_and_starts_a_new_session_but_is_not_evidence()
     {
-        // Each new session begins with an answered ping: no three fail in a row, but every other one does.
+        // Each new session begins with an answered ping, so every second outcome fails, but never three in a row.
         var rule = new FailureRateRule(0.5, 20, 0, TimeSpan.FromSeconds(30));
         var (a, _) = Joined(settings: With(s => s with { FailureRate = rule }));
         a.Circuits.SetMembership(1, [A, B, "c", "d"]);

@@ -7,7 +7,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Attacks;
 
-/// <summary>A peer that answers pings but forgets every message. The failure-rate rule is not what trips here.</summary>
+/// <summary>A peer that answers pings but forgets every message. The trips here do not come from the failure-rate rule.</summary>
 [Trait("Decision", "D18")]
 public sealed class ForgetfulPeerTests : VirtualNetworkTest
 {

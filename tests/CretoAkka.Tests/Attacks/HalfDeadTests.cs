@@ -82,7 +82,7 @@ public sealed class HalfDeadTests : VirtualNetworkTest
             var period = OpenTimeout * Math.Min(8, Math.Pow(2, i));
             Assert.InRange(periods[i], period, period + Ms(200));
         }
-        Assert.InRange((double)open / steps, 0.98, 1); // Of its time it is cut off this share at least.
+        Assert.InRange((double)open / steps, 0.98, 1); // The share of the time in which the peer is cut off.
     }
 
     [Fact]
@@ -100,7 +100,7 @@ public sealed class HalfDeadTests : VirtualNetworkTest
             open += a.Circuits.GetState(B) == CircuitState.Closed ? 0 : 1;
             a.Circuits.Send(B, 1);
         });
-        // Closed for twice T at the most, then cut off until a ping at the end of the open timeout is answered.
+        // The circuit is closed for at most 2 * T, then open until the peer answers a ping after the open timeout.
         Assert.InRange((double)open / steps, OpenTimeout / (OpenTimeout + 2 * T), 1);
     }
 }

@@ -38,7 +38,7 @@ public sealed class NearMissTests : VirtualNetworkTest
 
     [Theory]
     [InlineData(10)] // the base timeout
-    [InlineData(30)] // the longest
+    [InlineData(30)] // the maximum timeout
     [Trait("Category", "Long")]
     public void A_long_timeout_leaves_enough_outcomes_for_the_failure_rate(int seconds)
     {

@@ -6,7 +6,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Attacks;
 
-/// <summary>A peer that wants a longer timeout than it deserves, and one that deserves a longer one.</summary>
+/// <summary>A peer that tries to inflate its adaptive timeout, and a peer that really needs a longer timeout.</summary>
 [Trait("Decision", "D9")]
 public sealed class StretchedTimeoutTests : VirtualNetworkTest
 {
@@ -14,7 +14,7 @@ public sealed class StretchedTimeoutTests : VirtualNetworkTest
     private static readonly PeerId[] Others = ["c", "d", "e"];
 
     [Theory]
-    [InlineData(50, 2000)] // four times what the others have is less than the base timeout
+    [InlineData(50, 2000)] // Four times the timeout of the other peers is less than the base timeout.
     [InlineData(400, 3200)]
     public void A_peer_that_always_answers_just_in_time_gets_at_most_four_times_the_timeout_of_the_others(int others, int most)
     {
@@ -27,7 +27,7 @@ public sealed class StretchedTimeoutTests : VirtualNetworkTest
             Answer(a, B, 1, 0.99 * before);
             Assert.InRange(a.Circuits.GetTimeout(B), TimeSpan.Zero, Ms(most));
         }
-        Assert.Equal(Ms(most), a.Circuits.GetTimeout(B)); // The bound is what holds it.
+        Assert.Equal(Ms(most), a.Circuits.GetTimeout(B)); // The timeout has reached the bound.
     }
 
     [Fact]
@@ -82,7 +82,7 @@ public sealed class StretchedTimeoutTests : VirtualNetworkTest
         Assert.InRange(a.Circuits.GetTimeout(B), Ms(2000), Ms(4000));
     }
 
-    // A tick of the reader apart: a sample is clipped by the timeout that the one before it left.
+    // Records one sample per tick, because each sample is capped by the timeout computed from the earlier samples.
     private void Answer(VirtualNode node, PeerId peer, int times, TimeSpan latency)
     {
         for (var i = 0; i < times; i++)

@@ -79,7 +79,7 @@ public sealed class AuthenticSessionTests : AuthenticNetworkTest
         Network.Pass(Ms(3000));
 
         Assert.False(a.Circuits.GetMessages(B).IsEstablished);
-        Assert.True(b.Circuits.GetStats().ContainsKey(A)); // whose key is known
+        Assert.True(b.Circuits.GetStats().ContainsKey(A)); // b knows a's public key.
         Network.Tell("b", Last<Hello>("a") with { From = "d" });
         Network.Tell("b", Last<Hello>("a") with { From = "d" });
         Network.Settle();

@@ -122,7 +122,7 @@ public sealed class ForgeryTests : AuthenticNetworkTest
     private static AuthenticatedFrame Changed(AuthenticatedFrame frame)
     {
         var bytes = frame.Bytes.ToArray();
-        bytes[^20] ^= 1; // within the frame, before the code
+        bytes[^20] ^= 1; // A byte of the frame itself, before the MAC.
         return frame with { Bytes = bytes };
     }
 

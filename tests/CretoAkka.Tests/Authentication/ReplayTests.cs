@@ -72,10 +72,10 @@ public sealed class ReplayTests : AuthenticNetworkTest
         b.Circuits.Send(A, 1);
         Network.Pass(Ms(50));
         var delivery = Assert.IsType<Delivery>(Assert.Single(a.Received.Messages));
-        Network.Tell("a", Read(Network.LogOf<Frame>("b").Last(f => IsData(f.What)).What)); // from nowhere
+        Network.Tell("a", Read(Network.LogOf<Frame>("b").Last(f => IsData(f.What)).What)); // A replay from an unknown sender.
         Network.Settle();
         a.Circuits.Supervisor.Tell(new Processed(B, delivery.Number), ActorRefs.NoSender);
-        Network.Pass(Ms(100)); // sooner than the next marker asks again
+        Network.Pass(Ms(100)); // Too short for the next marker to request another acknowledgement.
 
         Assert.Equal(1, b.Circuits.GetMessages(A).Ledger.Delivered);
     }
@@ -158,7 +158,7 @@ public sealed class ReplayTests : AuthenticNetworkTest
         Assert.DoesNotContain(Network.LogOf<Acknowledged>("a").Skip(before), sent => sent.What.Acknowledgement.Nonce == old[0].Nonce);
     }
 
-    // Two nodes with a session from b to a, and a hello of the process that b was before.
+    // Returns two nodes with a session from b to a, and a hello from b's previous process.
     private (VirtualNode A, VirtualNode B, Hello Hello) AcquaintedAgain(bool openedThen)
     {
         var (a, b) = (Network.Start("a", TestSettings.Of(Peer)), Network.Start("b", TestSettings.Of(Peer)));

@@ -11,9 +11,9 @@ namespace CretoAkka.Tests.Calls;
 
 /// <summary>The allocations of a call after warm-up: only its token source.</summary>
 /// <remarks>
-/// Bytes are counted on the thread that allocates them, so other tests do not disturb. A single thread runs all turns
-/// of an asynchronous operation, and the least of several runs counts: what the runtime itself allocates now and then,
-/// as when code is compiled again, only ever adds.
+/// Allocations are counted per thread, so other tests do not interfere. One thread runs all continuations of an
+/// asynchronous operation. The tests take the minimum of several runs, because the runtime sometimes allocates too, for
+/// example when it recompiles a method.
 /// </remarks>
 [SuppressMessage("Reliability", "CA2012", Justification = "What completes at once is looked at without awaiting it.")]
 [SuppressMessage("Usage", "xUnit1031", Justification = "The same as for CA2012.")]
@@ -22,7 +22,8 @@ public class AllocationSpec : CircuitTestKit
     private const int Times = 200;
     private const int Runs = 20;
 
-    // A circuit and what publishes it, in bytes; to throw an exception takes some 2,000, to look at one some 400.
+    // The bytes for a new circuit value and the object that publishes it. For comparison, throwing an exception
+    // allocates about 2,000 bytes, and inspecting one about 400.
     private const int NextCircuit = 176;
 
     private static readonly PeerId Node2 = "node-2";
@@ -141,7 +142,7 @@ public class AllocationSpec : CircuitTestKit
         {
             var turns = new Turns();
             var bare = Many(times => turns.Finish(Bare(turns, times)));
-            Assert.InRange(bare, Times, long.MaxValue); // It does go on: its state is on the heap each time.
+            Assert.InRange(bare, Times, long.MaxValue); // Each operation really suspends, and allocates its state.
             Assert.Equal(bare + Tokens, Many(times => turns.Finish(Called(turns, times))));
         }
         finally
@@ -189,7 +190,7 @@ public class AllocationSpec : CircuitTestKit
         return least;
     }
 
-    /// <summary>To be awaited: what follows goes on once it is its turn, on the thread that finishes all.</summary>
+    /// <summary>An awaitable that queues its continuations. The thread that calls Finish runs them in order.</summary>
     private sealed class Turns : INotifyCompletion
     {
         private readonly Queue<Action> _waiting = new();

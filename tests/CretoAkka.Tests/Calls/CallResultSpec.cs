@@ -4,7 +4,7 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Calls;
 
-/// <summary>Other ways to call, and to be answered.</summary>
+/// <summary>Other overloads for protected calls, and their results.</summary>
 public class CallResultSpec : CircuitTestKit
 {
     private static readonly PeerId Node2 = "node-2";

@@ -65,8 +65,8 @@ public sealed class CallTimingTests
     }
 
     /// <summary>
-    /// Each caller starts its next call when the one before has ended. In a burst all start together at each tick, and
-    /// a later one takes longer.
+    /// Each caller starts its next call when its previous call has ended. In a burst, all callers start together at
+    /// each tick, and later callers take longer.
     /// </summary>
     [Theory]
     [Trait("Decision", "D9")]
@@ -106,7 +106,7 @@ public sealed class CallTimingTests
             Assert.True(ratio is > 0.9 and < 1.1, $"{percent} %: {ratio:0.00} of what it is over all calls");
         }
 
-        // Every fourth call of a caller is slow.
+        // Without bursts, one call in four is slow on average.
         void Start(int caller)
         {
             var factor = isBurst ? 0.1 + (double)caller / callers : random.Next(4) == 0 ? 5 : 1;
@@ -188,7 +188,7 @@ public sealed class CallTimingTests
         Assert.True(Begin(Gate(TestSettings.Peer), Timeout).AwaitOperation(new(Never.Task)).IsCanceled);
     }
 
-    // Its circuit stays closed whatever fails.
+    // Creates a gate in observe-only mode, so that failures never open its circuit.
     private CircuitGate Gate(PeerSettings settings) => new(
         "node-2",
         settings with { Circuit = settings.Circuit with { Mode = CircuitMode.ObserveOnly } },
@@ -235,7 +235,7 @@ public sealed class CallTimingTests
 
     private TimeSpan NextSweep => new((_clock.Now.Ticks / Tick.Ticks + 1) * Tick.Ticks);
 
-    // Sweeps come at full ticks, whenever a call starts.
+    // Sweeps run at multiples of the tick, regardless of when a call starts.
     private void Pass(TimeSpan span)
     {
         for (var end = _clock.Now + span; _clock.Now < end;)

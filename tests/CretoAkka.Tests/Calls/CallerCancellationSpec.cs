@@ -59,7 +59,7 @@ public class CallerCancellationSpec : CircuitTestKit
         var running = new TaskCompletionSource<int>();
         var call = Circuits.ExecuteAsync(Node2, _ =>
         {
-            // Callbacks run in reverse order of registration, so the driver ends its work before the circuit is notified.
+            // Callbacks run in reverse order of registration, so the operation fails before the circuit is notified.
             caller.Token.Register(() => running.SetException(new FormatException("Operation cancelled by user.")));
             return running.Task;
         }, caller.Token, options).AsTask();

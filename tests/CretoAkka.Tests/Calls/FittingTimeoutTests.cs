@@ -4,7 +4,7 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Calls;
 
-/// <summary>Which timeout a call gets after fast calls have trained that of its peer.</summary>
+/// <summary>The timeout of a call after fast calls have lowered its peer's adaptive timeout.</summary>
 [Trait("Decision", "D9")]
 public sealed class FittingTimeoutTests() : CallingNodeTest("creto.circuit-breaker.adaptive-timeout.base-timeout = 2s")
 {

@@ -6,7 +6,7 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Calls;
 
-/// <summary>Calls to an open circuit while the members that this node reaches are no quorum.</summary>
+/// <summary>Calls to an open circuit while this node cannot reach a quorum.</summary>
 [Trait("Decision", "D13")]
 public sealed class LastResortTests() : CallingNodeTest(ThreeMembers + "\ncreto.quorum.max-unknown-peers = 1")
 {

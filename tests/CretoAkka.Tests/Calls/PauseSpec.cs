@@ -4,7 +4,7 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Calls;
 
-/// <summary>Ticks come every 100 ms; a pause is a gap of more than 250.</summary>
+/// <summary>Ticks come every 100 ms. A gap of more than 250 ms is a pause.</summary>
 [Trait("Decision", "D20")]
 public class PauseSpec : CircuitTestKit
 {

@@ -72,13 +72,13 @@ public class SlotRetirementTests
             () => caller.Token);
     }
 
-    // Rounds of one thread that starts a use which never ends by itself, and another that does something meanwhile.
+    // In each round, one thread starts a call that never ends by itself, while another thread runs a racing action.
     private void Beside(
         Action<SlotTable> before, Action<SlotTable> meanwhile, Action<SlotTable, ValueTask<int>> after,
         Func<CancellationToken>? caller = null)
     {
         SlotTable table = null!;
-        var line = new Barrier(2); // Not disposed of: where a round fails the other thread waits at it.
+        var line = new Barrier(2); // Not disposed: if a round fails, the other thread still waits at the barrier.
         var other = new Thread(() =>
         {
             for (var round = 0; round < Rounds; round++)

@@ -4,7 +4,7 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Calls;
 
-/// <summary>Calls that succeed but take too long: from 100 ms on, half of at least four.</summary>
+/// <summary>Calls that succeed, but take 100 ms or more. The circuit opens when half of at least four calls are that slow.</summary>
 [Trait("Decision", "D7")]
 public sealed class SlowCallTests() : CircuitTestKit(TestSettings.Peer with
 {

@@ -6,7 +6,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Circuits;
 
-/// <summary>A circuit as Akka users know finite state machines, and as a child that is always there.</summary>
+/// <summary>The circuit actor as a standard Akka FSM, and as a child that is recreated when it stops.</summary>
 public sealed class CircuitFsmSpec : CircuitTestKit
 {
     private static readonly PeerId Node2 = "node-2";
@@ -98,7 +98,7 @@ public sealed class CircuitFsmSpec : CircuitTestKit
         Assert.Equal(CircuitState.HalfOpen, circuit.State);
 
         for (var i = 0; i < 1_000; i++)
-            circuit.RecordSuccess(TimeSpan.FromMilliseconds(1)); // They answer what began while the circuit was open.
+            circuit.RecordSuccess(TimeSpan.FromMilliseconds(1)); // These calls began while the circuit was open.
         Assert.Equal(CircuitState.HalfOpen, circuit.State);
 
         Pass(TimeSpan.FromMilliseconds(2));
@@ -128,7 +128,7 @@ public sealed class CircuitFsmSpec : CircuitTestKit
 
         Assert.Equal(state, Circuits.GetState(Node2));
         Assert.Equal(waiting, Circuits.GetMessages(Node2).Queued);
-        if (state == CircuitState.Open) // Its timer runs again.
+        if (state == CircuitState.Open) // The new actor has restarted the timer.
         {
             Pass(TestSettings.OpenTimeout);
             ExpectMsg(new FSMBase.Transition<CircuitState>(
@@ -200,7 +200,7 @@ public sealed class CircuitFsmSpec : CircuitTestKit
 
         Watch(stopped);
         ((IInternalActorRef)Circuits.Find(Node2)!.Peer.Actor).Suspend();
-        Circuits.ForceOpen(Node2); // Its notice is lost with the mailbox.
+        Circuits.ForceOpen(Node2); // The notice of this transition is lost with the mailbox.
         Sys.Stop(stopped);
         ExpectTerminated(stopped);
         AwaitAssert(() => Assert.False(Circuits.Find(Node2)!.Peer.Actor.Equals(stopped)), TimeSpan.FromSeconds(10));

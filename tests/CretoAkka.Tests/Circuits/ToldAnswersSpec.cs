@@ -5,7 +5,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Circuits;
 
-/// <summary>What a circuit answers to what it is told.</summary>
+/// <summary>A circuit's replies to commands that are sent as messages.</summary>
 public class ToldAnswersSpec : CircuitTestKit
 {
     private static readonly PeerId Node2 = "node-2";

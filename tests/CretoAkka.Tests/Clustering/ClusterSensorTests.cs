@@ -143,7 +143,7 @@ public sealed class ClusterSensorTests : ClusterTest
     [Trait("Category", "Long")]
     public async Task With_peers_from_the_settings_joining_and_leaving_nodes_change_nothing()
     {
-        // c says nothing to a, or a would know it by that.
+        // Node c must not contact node a, which would then add c as a peer.
         var (a, b, _) = (Node("a", declares: false, adds: false), Node("b"), Node("c", followsNobody: true));
         PeerCircuits.Get(a).AddPeer("b", Cluster.Get(b).SelfAddress + "/user/replica");
         foreach (var node in Systems)

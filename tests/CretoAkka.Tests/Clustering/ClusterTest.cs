@@ -55,7 +55,7 @@ public abstract class ClusterTest : TestKit
         await sensor.Ask<ActorIdentity>(new Identify(null), Patience);
     }
 
-    // Sends a message as a node does that has heard of the other one first.
+    // Sends a message from a node that has discovered the receiver before the receiver has discovered it.
     protected async Task GreetAsync(ActorSystem from, ActorSystem to)
     {
         foreach (var node in new[] { from, to })

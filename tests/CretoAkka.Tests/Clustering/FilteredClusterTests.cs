@@ -8,7 +8,7 @@ using Akka.TestKit.Xunit2;
 
 namespace CretoAkka.Tests.Clustering;
 
-/// <summary>A cluster of nodes that let in nothing but sessions and what the cluster itself says.</summary>
+/// <summary>A cluster whose nodes accept only session messages and Akka.Cluster's own messages.</summary>
 [Trait("Decision", "D18")]
 [Trait("Category", "Long")]
 public sealed class FilteredClusterTests : TestKit
@@ -56,7 +56,7 @@ public sealed class FilteredClusterTests : TestKit
         foreach (var cluster in clusters)
             AwaitAssert(
                 () => Assert.Equal(3, cluster.State.Members.Count(member => member.Status == MemberStatus.Up)), Patience);
-        // Each member has a detector for each other one. Akka.Cluster makes up its first heartbeat.
+        // Each member has a detector for every other member. Akka.Cluster fakes a detector's first heartbeat.
         AwaitAssert(() => Assert.Equal(3 * 2, Answered.All.Count(detector => detector.Heartbeats > 3)), Patience);
     }
 
@@ -75,7 +75,7 @@ public sealed class Answered : FailureDetector
 {
     private int _heartbeats;
 
-    /// <summary>Akka creates it by its name, with these arguments.</summary>
+    /// <summary>Akka calls this constructor by reflection, so it needs these parameters.</summary>
     public Answered(Config config, EventStream events) => All.Add(this);
 
     public static ConcurrentBag<Answered> All { get; } = [];

@@ -78,7 +78,7 @@ public sealed class AcceptedValueTests
         }
     }
 
-    // By hand: a runtime without globalization data has no culture but the invariant one.
+    // Builds the culture by hand, because a runtime without globalization data has only the invariant culture.
     private static CultureInfo Culture(string point, string group, string minus)
     {
         var culture = (CultureInfo)CultureInfo.InvariantCulture.Clone();

@@ -189,7 +189,7 @@ public sealed class HoconReaderTests
         foreach (var file in Directory.GetFiles(Path.GetDirectoryName(Texts.Shipped("reference.conf"))!, "*.conf"))
         {
             var ours = CretoConfiguration.Reference.WithFile(file).ToConfig();
-            var sockets = File.ReadAllText(Texts.Shipped("sockets.conf")); // Akka knows no profiles.
+            var sockets = File.ReadAllText(Texts.Shipped("sockets.conf")); // Akka cannot include a profile.
             var akkas = ConfigurationFactory.ParseString(File.ReadAllText(file).Replace("include \"sockets\"", sockets, StringComparison.Ordinal))
                 .WithFallback(ConfigurationFactory.ParseString(File.ReadAllText(Texts.Shipped("reference.conf"))));
 
@@ -197,7 +197,7 @@ public sealed class HoconReaderTests
         }
     }
 
-    // As it is, where GetString would trim it.
+    // Returns the exact value. GetString would trim it.
     private static string Literal(Config config, string key) =>
         config.Root.GetObject().GetKey(key).Values.OfType<HoconLiteral>().Single().Value;
 

@@ -9,7 +9,7 @@ namespace CretoAkka.Tests.Configuration;
 [Trait("Category", "Long")]
 public sealed class HostileTextTests
 {
-    // Reading takes milliseconds. The bound only has to tell them from never, on the slowest machine.
+    // Parsing takes milliseconds. The limit only has to detect a hang, even on the slowest machine.
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(20);
 
     private static readonly Dictionary<string, string> Hostile = new()
@@ -53,7 +53,7 @@ public sealed class HostileTextTests
         Assert.True(sentence.Length < 400, sentence);
     }
 
-    /// <summary>Akka's own parser never returns from some of these; what does not call it cannot wait for it.</summary>
+    /// <summary>Akka's parser hangs on some of these texts, so the library must never call it.</summary>
     [Fact]
     public void No_text_reaches_the_parser_that_hangs()
     {

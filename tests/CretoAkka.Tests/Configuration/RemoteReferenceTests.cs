@@ -6,7 +6,7 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Configuration;
 
-/// <summary>What <c>reference.conf</c> says of ports, over real Akka.Remote.</summary>
+/// <summary>The port settings of <c>reference.conf</c>, over real Akka.Remote.</summary>
 [Trait("Category", "Long")]
 public sealed class RemoteReferenceTests : RemoteNetworkTest
 {

@@ -5,7 +5,7 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Configuration;
 
-/// <summary>All settings of a node that change while it runs.</summary>
+/// <summary>Replacing all settings of a running node.</summary>
 [Trait("Decision", "D21")]
 public sealed class ReplaceSettingsSpec() : CircuitTestKit(Texts.Read(Before))
 {

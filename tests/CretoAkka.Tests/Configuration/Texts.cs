@@ -34,7 +34,7 @@ internal static class Texts
     public static string Shipped(string file) => WorkingCopy.PathOf($"hocon/{file}");
 }
 
-/// <summary>A folder of its own for one test.</summary>
+/// <summary>A temporary folder for a single test.</summary>
 internal sealed class TemporaryFolder : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("creto-");

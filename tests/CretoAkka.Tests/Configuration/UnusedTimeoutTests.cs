@@ -2,7 +2,7 @@ using CretoAkka.Configuration;
 
 namespace CretoAkka.Tests.Configuration;
 
-/// <summary>A timeout that the adaptive one replaces.</summary>
+/// <summary>A request timeout that has no effect because the adaptive timeout is on.</summary>
 [Trait("Decision", "D21")]
 public sealed class UnusedTimeoutTests
 {

@@ -209,7 +209,7 @@ public sealed class UpdateSettingsSpec() : CircuitTestKit(TestSettings.Peer with
         Circuits.AddPeer(Node2);
         var settings = Circuits.GetSettings(Node2);
         var bad = settings with { RequestTimeout = TimeSpan.Zero };
-        var sender = CreateTestProbe(); // Other than the test's actor it gets no events.
+        var sender = CreateTestProbe(); // Unlike the test actor, this probe receives no events.
         foreach (var told in new[] { settings, settings with { RequestTimeout = TimeSpan.FromSeconds(3) }, bad })
             Circuits.Supervisor.Tell(new PeerProtocol.UpdateSettings(Node2, told), sender);
 

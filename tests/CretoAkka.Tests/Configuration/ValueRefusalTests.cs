@@ -2,7 +2,7 @@ using CretoAkka.Configuration;
 
 namespace CretoAkka.Tests.Configuration;
 
-/// <summary>One row for each rule: the text, and what the error says besides file, key and value.</summary>
+/// <summary>One row for each validation rule: an invalid setting, and the explanation in its error.</summary>
 [Trait("Decision", "D21")]
 public sealed class ValueRefusalTests
 {

@@ -54,7 +54,7 @@ public sealed class CarrierTests : DetourNetworkTest
         Network.Pass(Seconds(0.2));
 
         Assert.Equal(1000, A.Circuits.GetMessages("b").Queued);
-        Assert.True(A.Circuits.Find("b")!.Peer.IsSilent(Seconds(1), A.Circuits.Find("b")!.Now)); // So its next word is a return.
+        Assert.True(A.Circuits.Find("b")!.Peer.IsSilent(Seconds(1), A.Circuits.Find("b")!.Now)); // Node b still counts as silent, so its next real message counts as its return.
     }
 
     [Fact]
@@ -617,7 +617,7 @@ public sealed class CarrierTests : DetourNetworkTest
         Assert.Single(Network.Nodes["c"].Warnings, warning => warning.Contains("from a are dropped: detours are off", StringComparison.Ordinal));
     }
 
-    // Sends a frame that the addressee cannot know ahead of the hello, so that the addressee signs a denial.
+    // Replaces the first hello with a frame of an unknown session, so that the addressee signs a denial.
     private static IEnumerable<object> Provoke(Detoured hop)
     {
         var hello = (Hello)Serializer.FromBinary(hop.Data.ToArray(), hop.Manifest);

@@ -81,7 +81,7 @@ public abstract class DetourNetworkTest : IDisposable
         Assert.All(Network.Nodes.Values, node => Assert.Empty(node.Errors));
     }
 
-    /// <summary>Lets a carrier change what it passes to a node, before it adds the code of its hop.</summary>
+    /// <summary>Lets a carrier change the messages that it relays to a node, before it adds the hop's MAC.</summary>
     private protected void Lie(string carrier, string to, Func<Detoured, IEnumerable<object>> change) =>
         Network.Wire(carrier, to).Carries = message => message is Detoured hop && hop.Source != carrier ? change(hop) : [message];
 }

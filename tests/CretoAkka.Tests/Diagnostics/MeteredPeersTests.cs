@@ -4,7 +4,7 @@ using CretoAkka.Metrics;
 
 namespace CretoAkka.Tests.Diagnostics;
 
-/// <summary>Which peers have a tag of their own, and for what.</summary>
+/// <summary>Which peers get their own tag, and on which metrics.</summary>
 [Trait("Decision", "D22")]
 public sealed class MeteredPeersTests
 {

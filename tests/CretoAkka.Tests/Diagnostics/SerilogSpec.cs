@@ -8,7 +8,7 @@ using Serilog.Formatting.Display;
 
 namespace CretoAkka.Tests.Diagnostics;
 
-/// <summary>The library's log as the package Akka.Logger.Serilog writes it, with names that a stranger may choose.</summary>
+/// <summary>The library's log as Akka.Logger.Serilog writes it, with peer names that an attacker may choose.</summary>
 [Trait("Decision", "D22")]
 public sealed class SerilogSpec() : TestKit("""
     akka {
@@ -82,7 +82,7 @@ public sealed class SerilogSpec() : TestKit("""
                 logEvent.MessageTemplate.Text, text.ToString(), Value(logEvent, "Peer"), Value(logEvent, "LogSource")));
         }
 
-        /// <summary>The next line of a template.</summary>
+        /// <summary>Waits for the next line with the given message template.</summary>
         public async Task<WrittenLine> NextAsync(string template)
         {
             using var patience = new CancellationTokenSource(Patience);

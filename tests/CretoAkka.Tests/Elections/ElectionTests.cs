@@ -5,7 +5,7 @@ using static ActorRaft.RaftProtocol;
 
 namespace CretoAkka.Tests.Elections;
 
-/// <summary>What detours and advice do for the Raft of the sample ActorRaft.</summary>
+/// <summary>The effect of detours and election advice on the ActorRaft sample.</summary>
 [Trait("Decision", "D23")]
 [Trait("Decision", "D26")]
 public class ElectionTests(ITestOutputHelper output)
@@ -114,7 +114,7 @@ public class ElectionTests(ITestOutputHelper output)
         Assert.All(raft.Network.Nodes.Values, node => Assert.Empty(node.Errors));
     });
 
-    // Cuts stay until the end, so later faults meet partitions.
+    // Cut links are never restored, so later faults happen in a partitioned network.
     private static void InjectFault(VirtualRaft raft)
     {
         var victim = raft.Living.Contains(raft.Leader) && raft.Random.Next(3) > 0 ? raft.Leader : raft.AnyBut(raft.Leader);
@@ -167,7 +167,7 @@ public class ElectionTests(ITestOutputHelper output)
             return raft.Elections > 0;
         });
 
-    // The median pause with advice, divided by that without.
+    // The median pause with advice, divided by the median pause without advice.
     private double PauseRatio(Action<VirtualRaft> fault) => MedianPause(fault, isAdvised: true) / MedianPause(fault, isAdvised: false);
 
     private double MedianPause(Action<VirtualRaft> fault, bool isAdvised)

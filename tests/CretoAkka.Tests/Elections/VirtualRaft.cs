@@ -34,7 +34,7 @@ internal sealed class VirtualRaft : IDisposable
 
     public string[] Names { get; }
 
-    /// <summary>How often a node has stood for election since the constructor returned.</summary>
+    /// <summary>The number of elections started since the constructor returned.</summary>
     public int Elections { get; private set; }
 
     /// <summary>The nodes that have won an election.</summary>

@@ -44,7 +44,7 @@ public class ForwardingSpec : CircuitTestKit
         Assert.IsType<Queued>(Send("failed", "vote", new MessageTraits { Expiry = TimeSpan.FromMinutes(1) }));
 
         Circuits.Reset("failed");
-        Pass(TimeSpan.FromMilliseconds(100)); // What has waited leaves at a bounded rate.
+        Pass(TimeSpan.FromMilliseconds(100)); // The queue drains at a limited rate.
         failed.ExpectMsg("vote");
         other.ExpectNoMsg(TimeSpan.Zero);
     }
@@ -58,7 +58,7 @@ public class ForwardingSpec : CircuitTestKit
         Assert.IsType<Queued>(Send("failed", "read", Substitutable));
 
         Circuits.Reset("failed");
-        Pass(TimeSpan.FromMilliseconds(100)); // What has waited leaves at a bounded rate.
+        Pass(TimeSpan.FromMilliseconds(100)); // The queue drains at a limited rate.
         failed.ExpectMsg("read");
     }
 
@@ -71,7 +71,7 @@ public class ForwardingSpec : CircuitTestKit
         Circuits.ForceOpen("first");
         Circuits.ForceOpen("third");
         Settle();
-        // What the router gives away goes through the supervisor: it comes to the second peer once that is open.
+        // Forwarded messages go through the supervisor. Block it until the second peer's circuit is open.
         Circuits.Supervisor.Tell(new HoldsUp(letGo));
         Assert.Equal(new Forwarded("first", "second"), Send(Circuits.GetActor("first"), "first", "read", Substitutable));
         Circuits.ForceOpen("second");

@@ -53,8 +53,8 @@ public class GateConcurrencyTests
     [Trait("Decision", "D7")]
     public void A_trip_never_rests_on_failures_with_successes_between_them(long successesBefore)
     {
-        // Two failures, then a third beside successes, at once: either one of them came first, and nothing trips, or
-        // the third failure did, and all of them are stale. A trip and a recorded success together have no order.
+        // After two failures, a third races with successes. If a success comes first, nothing trips. If the failure
+        // comes first, all successes are stale. No order gives both a trip and a recorded success.
         for (var round = 0; round < 300; round++)
         {
             var trips = new List<CircuitTransition>();
@@ -79,7 +79,7 @@ public class GateConcurrencyTests
                         recorded += gate.Complete(succeeding, Outcome.Success, default, default) == CompletionReply.Recorded ? 1 : 0;
                 });
 
-            // Recorded means before the last failure, so that nothing tripped; stale means after the trip.
+            // Either all successes were recorded and nothing tripped, or the circuit tripped and all were stale.
             Assert.Equal(recorded == 0 ? 1 : 0, trips.Count);
             Assert.Equal(recorded == 0 ? 0 : Successes, recorded);
             Assert.Equal(trips.Count, gate.Stats().Trips);

@@ -7,8 +7,8 @@ using CsCheck;
 namespace CretoAkka.Tests.Gates;
 
 /// <summary>
-/// The gate, which counts successes without a lock, against its twin, which is told every outcome: in one thread it is
-/// the same at every step, in several it is the same as the twin in one of the orders that were possible.
+/// Compares the gate, which counts successes without a lock, with a reference model that handles every outcome. With
+/// one thread, they must agree at every step. With several, the gate must match the model for some interleaving.
 /// </summary>
 [Trait("Decision", "D2")]
 [Trait("Decision", "D7")]
@@ -21,7 +21,7 @@ public class GateOrderProperties
 
     private static readonly CircuitPolicy Policy = TestSettings.Peer.Circuit;
 
-    // Outcomes far more often than commands: a history that is reset all the time never trips.
+    // Generate outcomes far more often than commands, because a circuit that is reset all the time never trips.
     private static readonly Gen<Told> AnyAct = Gen.Select(
         Gen.Frequency(
             (20, Pick(Act.Admit, Act.Succeed, Act.Fail, Act.Admit, Act.Succeed, Act.Fail, Act.Ignore)),
@@ -69,7 +69,7 @@ public class GateOrderProperties
     [Trait("Category", "Long")]
     public void A_success_that_races_a_trip_reset_or_renewal_is_counted_once_as_earlier_or_as_stale()
     {
-        // Many rounds: what is looked for happens within a few dozen nanoseconds, between the look and the seal.
+        // The race needs many rounds: only a few dozen nanoseconds pass between reading the counter and sealing it.
         using var threads = new Rounds(2);
         Told[] successes = [.. Enumerable.Repeat(new Told(Act.Succeed, 0), 6)];
         for (var round = 0; round < 40_000; round++)
@@ -95,8 +95,8 @@ public class GateOrderProperties
         static string Shown(object[][] replies) => string.Join("; ", replies.Select(r => string.Join(", ", r)));
     }
 
-    // A permit that is taken here is used by its own thread only: otherwise which one a completion meant would be
-    // unknown. Those from before are used by all.
+    // A permit acquired during the parallel phase belongs to one thread. Otherwise it would be unclear which permit a
+    // completion refers to. All threads share the permits that were acquired earlier.
     private static int Own(int thread, Told told) =>
         told.Act == Act.Admit || told.Permit == Permits - 1 ? Permits + thread : told.Permit;
 

@@ -47,7 +47,7 @@ public sealed class GateProbeTests
         _world.Call("n1", Outcome.Neutral);
         Assert.True(Gate.TryAdmitProbe(Gate.Now, Second, out _) && Gate.TryAdmitProbe(Gate.Now, Second, out _));
 
-        // Calls opened the circuit, so the period of the pings follows the one in which it waits for calls.
+        // Calls opened the circuit, so it waits one period for calls, and then a second period for pings.
         Assert.Equal(2 * TestSettings.OpenTimeout, RetryAfter());
     }
 

@@ -5,7 +5,7 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Gates;
 
-/// <summary>What other threads can do between two steps of a gate or its budget, done here by one thread.</summary>
+/// <summary>Races between two steps of a gate or its budget, reproduced on a single thread.</summary>
 [Trait("Decision", "D12")]
 public sealed class GateRaceTests
 {
@@ -16,7 +16,7 @@ public sealed class GateRaceTests
         var isolation = new LocalIsolation(
             () =>
             {
-                meanwhile?.Invoke(); // The budget looks at all gates before it grants a place.
+                meanwhile?.Invoke(); // The budget reads all gates before it grants a slot.
                 return [];
             },
             TestSettings.OpenTimeout,

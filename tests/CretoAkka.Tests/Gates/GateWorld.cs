@@ -14,9 +14,9 @@ internal sealed class GateWorld
     private readonly List<string> _notices = [];
 
     /// <summary>Makes the gates.</summary>
-    /// <param name="settings">Their settings; null: the usual test settings.</param>
-    /// <param name="hasBudget">Whether they and this node, n0, are members, of which one may be cut off.</param>
-    /// <param name="sessionRule">The second trip rule of their sessions.</param>
+    /// <param name="settings">The settings of the gates, or null for the usual test settings.</param>
+    /// <param name="hasBudget">Whether the gates share a budget that lets this node, n0, cut off one peer.</param>
+    /// <param name="sessionRule">The failure-rate rule for session outcomes.</param>
     public GateWorld(PeerSettings? settings = null, bool hasBudget = false, FailureRateRule? sessionRule = null)
     {
         var clock = new NodeClock(Time);
@@ -56,14 +56,14 @@ internal sealed class GateWorld
         return notices;
     }
 
-    /// <summary>Calls fail until the circuit would open.</summary>
+    /// <summary>Records failed calls, by default enough to reach the failure threshold.</summary>
     public void Fail(string name, int times = 3, FailureCause cause = FailureCause.Exception)
     {
         for (var i = 0; i < times; i++)
             Call(name, Outcome.Failure, cause);
     }
 
-    /// <summary>A call is admitted, and ends.</summary>
+    /// <summary>Admits a call and completes it. Returns null if the call is refused.</summary>
     public CompletionReply? Call(string name, Outcome outcome, FailureCause cause = default)
     {
         var gate = _gates[name];

@@ -56,7 +56,7 @@ public sealed class OutageTests : CircuitTestKit
     [Trait("Decision", "D13")]
     public void A_peer_that_may_not_be_cut_off_is_in_an_outage_since_it_is_suspected()
     {
-        Circuits.SetMembership(1, ["test", "a", Peer]); // Three tolerate nothing.
+        Circuits.SetMembership(1, ["test", "a", Peer]); // Three members tolerate no Byzantine fault.
         Fail(Peer, 3);
         Pass(Second);
 

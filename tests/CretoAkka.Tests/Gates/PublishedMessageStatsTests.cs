@@ -11,7 +11,7 @@ public sealed class PublishedMessageStatsTests
     {
         var published = new PublishedMessageStats();
 
-        // The runtime also allocates on this thread while it compiles, so the least of several runs counts.
+        // The runtime also allocates on this thread while it compiles, so take the minimum of several runs.
         Assert.Equal(0, Enumerable.Range(0, 20).Min(_ =>
         {
             var before = GC.GetAllocatedBytesForCurrentThread();

@@ -12,11 +12,11 @@ internal enum Act
     Quarantine, Release, Renew,
 }
 
-/// <summary>One act; <paramref name="Permit"/> names the permit that is taken or used.</summary>
+/// <summary>One operation. <paramref name="Permit"/> identifies the permit that it acquires or uses.</summary>
 internal readonly record struct Told(Act Act, int Permit);
 
 /// <summary>
-/// A simple model of a gate, as a value: it passes every outcome to the circuit singly, in order, and counts it.
+/// An immutable reference model of a gate. It passes each outcome to the circuit in order, and counts it.
 /// </summary>
 internal sealed record ToldGate(
     Circuit Circuit,

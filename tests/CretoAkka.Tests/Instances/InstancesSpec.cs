@@ -8,7 +8,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Instances;
 
-/// <summary>Several circuits in one actor system.</summary>
+/// <summary>Several instances of the library in one actor system.</summary>
 public sealed class InstancesSpec() : TestKit("""
     akka.loglevel = ERROR
     creto {

@@ -21,7 +21,7 @@ public sealed class RemoteInstancesTests : RemoteNetworkTest
 
         target.ExpectMsg("chunk", Patience);
         AwaitAssert(() => Assert.Equal(1, near.GetMessages("b").Ledger.Delivered), Patience);
-        Assert.Equal("a", Assert.Single(far.GetPeers()).Peer.Value); // Who sent it has a circuit there, and there alone.
+        Assert.Equal("a", Assert.Single(far.GetPeers()).Peer.Value); // Only the receiving instance adds the sender.
         Assert.Empty(b.Circuits.GetPeers());
         Assert.Empty(a.Circuits.GetPeers());
     }

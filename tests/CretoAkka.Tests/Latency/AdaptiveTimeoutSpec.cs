@@ -41,7 +41,7 @@ public class AdaptiveTimeoutSpec() : CircuitTestKit(TestSettings.Peer with
         Pass(TimeSpan.FromMilliseconds(60));
         Assert.Equal(1, Circuits.GetStats(Node2).Timeouts);
 
-        // It took 600 ms; a sample counts for twice the timeout in force at most, which is 200 ms now.
+        // The call took 600 ms, but its sample is capped at twice the current timeout of 200 ms.
         Assert.Equal(TimeSpan.FromMilliseconds((99 * 100 + 400) / 100.0), Circuits.GetLatencyStats(Node2).Mean);
     }
 
@@ -100,7 +100,7 @@ public class AdaptiveTimeoutSpec() : CircuitTestKit(TestSettings.Peer with
     {
         Answer(10, TimeSpan.FromMilliseconds(300));
         for (var i = 0; i < 10; i++)
-            Circuits.RecordSuccess(Node2, TimeSpan.FromMilliseconds(100)); // of the process before, and not yet read
+            Circuits.RecordSuccess(Node2, TimeSpan.FromMilliseconds(100)); // Unread samples of the previous process.
         Sys.ActorSelection("/user/creto/latency").Tell(new LatencyActor.Begin(Node2));
         Settle();
 

@@ -4,7 +4,7 @@ using CretoAkka.Gates;
 
 namespace CretoAkka.Tests.Latency;
 
-/// <summary>Samples that many threads record, while one reads them once a tick.</summary>
+/// <summary>Many threads record samples, while one thread reads them once per tick.</summary>
 [Trait("Category", "Long")]
 public sealed class BusyRecorderSpec
 {

@@ -42,10 +42,10 @@ public sealed class ReadingCostSpec
         Assert.True(timeouts.IsDue);
         var before = GC.GetAllocatedBytesForCurrentThread();
         Settle();
-        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1_000); // To look at all takes much more.
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1_000); // Scanning all peers would allocate much more.
         Assert.Equal(TimeSpan.FromMilliseconds(600), gates[7].Latency.Timeout);
 
-        // A timeout that has moved may move others, so it takes another tick.
+        // A changed timeout may change the timeouts of other peers, which takes a second tick.
         void Settle()
         {
             timeouts.Recompute();

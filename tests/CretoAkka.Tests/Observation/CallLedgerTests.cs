@@ -70,7 +70,7 @@ public class CallLedgerTests : CircuitTestKit
                 Circuits.Reset(Peer);
                 break;
             default:
-                GiveBack(); // Before a deadline does.
+                GiveBack(); // Release the permits before they time out.
                 Pass(TimeSpan.FromMilliseconds(500));
                 break;
         }
@@ -82,7 +82,7 @@ public class CallLedgerTests : CircuitTestKit
             Note(Circuits.Complete(permit, outcome), outcome.ToString());
     }
 
-    // Answered when another is asked for: its circuit may have moved on by then.
+    // Holds a permit and completes it in a later step. By then, the circuit may be in a new generation.
     private void Hold()
     {
         if (_held is [var oldest, ..])
@@ -96,7 +96,7 @@ public class CallLedgerTests : CircuitTestKit
             _held.Add(permit);
     }
 
-    // Alone, so that nothing but its deadline can end it.
+    // Lets a call time out. No other permit is held, so only its own deadline can end the call.
     private void Hang()
     {
         GiveBack();
@@ -144,7 +144,7 @@ public class CallLedgerTests : CircuitTestKit
 
     private long Written(string what) => _ledger.GetValueOrDefault(what);
 
-    // What the event stream told, from one to the next.
+    // Adds the transitions that were published on the event stream to the ledger.
     private void Follow()
     {
         var state = CircuitState.Closed;

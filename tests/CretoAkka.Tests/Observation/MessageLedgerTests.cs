@@ -8,8 +8,8 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.Observation;
 
 /// <summary>
-/// Who sends writes down what it was told of each message, who receives what it got; in the end each counter says the
-/// same.
+/// The sender records the receipt for each message, and the receivers record the messages that arrive. At the end, each
+/// counter must match these records.
 /// </summary>
 [Trait("Decision", "D22")]
 public sealed class MessageLedgerTests : VirtualNetworkTest
@@ -154,7 +154,7 @@ public sealed class MessageLedgerTests : VirtualNetworkTest
 
     private int Count<T>() => _receipts.OfType<T>().Count();
 
-    // Messages in frames that left between an opening and the next closing, as the network saw them.
+    // Counts the messages in the network log that were sent after the circuit opened and before it closed.
     private int Trickled()
     {
         var (count, isCut) = (0, false);

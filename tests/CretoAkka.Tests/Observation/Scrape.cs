@@ -5,7 +5,7 @@ using Prometheus;
 
 namespace CretoAkka.Tests.Observation;
 
-/// <summary>What a node's circuits give to Prometheus.</summary>
+/// <summary>Reads the metrics that a node exports to Prometheus.</summary>
 internal sealed class Scrape : IDisposable
 {
     private readonly CollectorRegistry _registry = global::Prometheus.Metrics.NewCustomRegistry();
@@ -17,14 +17,14 @@ internal sealed class Scrape : IDisposable
         circuits.ExportTo(_metrics);
     }
 
-    /// <summary>The value of a series, <c>circuit_breaker_</c> and the peer's label left out; -1 where absent.</summary>
+    /// <summary>Returns the value of a peer's series, or -1 if it is absent. Omit the prefix <c>circuit_breaker_</c> and the peer's label from the arguments.</summary>
     public async Task<long> Of(PeerId peer, string metric, params string[] labels)
     {
         var all = string.Join(',', labels.Select(Quoted).Prepend($"peer_id=\"{peer}\""));
         return await Of($"{metric}{{{all}}}");
     }
 
-    /// <summary>The value of a series that concerns no peer.</summary>
+    /// <summary>Returns the value of a series without adding a peer label, or -1 if it is absent.</summary>
     public async Task<long> Of(string series)
     {
         using var stream = new MemoryStream();

@@ -7,7 +7,7 @@ using Newtonsoft.Json;
 
 namespace CretoAkka.Tests.Payloads;
 
-/// <summary>Unregistered classes whose constructors do more than store.</summary>
+/// <summary>Unregistered classes whose constructors do more than store their arguments.</summary>
 [Trait("Decision", "D18")]
 public sealed class ClassShapeTests : CodecTest
 {
@@ -84,7 +84,7 @@ public sealed class ClassShapeTests : CodecTest
         public int Number { get; } = number + 1;
     }
 
-    // The call stands for the one that a coverage tool adds.
+    // GC.KeepAlive simulates the call that a coverage tool inserts.
     private class Stateless
     {
         public Stateless() => GC.KeepAlive(this);

@@ -33,7 +33,7 @@ public abstract class CodecTest(string hocon = "") : IDisposable
     protected T Pass<T>(T message)
         where T : notnull => Assert.IsAssignableFrom<T>(Codec.Read(Write(Codec, message), out var refusal) ?? refusal);
 
-    /// <summary>Returns whether a trusting node writes Akka's form, and checks that nodes read it with and without trust.</summary>
+    /// <summary>Returns whether a node that trusts its peers writes the message in Akka's format. Also checks that nodes can read the message with and without trust.</summary>
     protected bool KeepsAkkasForm(object message)
     {
         var trusting = new PayloadCodec(Node, 1_000_000, Table, trustsPeers: true);

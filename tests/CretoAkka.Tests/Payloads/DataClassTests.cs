@@ -5,7 +5,7 @@ using CretoAkka.Payloads;
 
 namespace CretoAkka.Tests.Payloads;
 
-/// <summary>Classes of the application that nobody has registered.</summary>
+/// <summary>Unregistered classes of the application.</summary>
 [Trait("Decision", "D18")]
 public sealed class DataClassTests : CodecTest
 {

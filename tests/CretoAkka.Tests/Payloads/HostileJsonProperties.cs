@@ -7,7 +7,7 @@ using CsCheck;
 
 namespace CretoAkka.Tests.Payloads;
 
-/// <summary>Bytes of a peer that lies, where a message without a serializer of its own should be.</summary>
+/// <summary>Hostile bytes in place of a JSON message.</summary>
 [Trait("Decision", "D18")]
 public sealed class HostileJsonProperties : IDisposable
 {
@@ -110,7 +110,7 @@ public sealed class HostileJsonProperties : IDisposable
 
     private static string Many(string what) => string.Join(',', Enumerable.Repeat(what, (FrameLimit - 100) / (what.Length + 1)));
 
-    // JSON holds no half of a surrogate pair: such a text is refused.
+    // Replaces unpaired surrogates, because the codec refuses a string that contains one.
     private static string Valid(string text) => string.Concat(text.EnumerateRunes());
 
     private sealed record Vote(int View, int Number);

@@ -6,7 +6,7 @@ using CsCheck;
 
 namespace CretoAkka.Tests.Payloads;
 
-/// <summary>Names and bytes of a peer that lies, where a value, a list or a success should be.</summary>
+/// <summary>Hostile type names and bytes in place of a value, a list or a <c>Status.Success</c>.</summary>
 [Trait("Decision", "D18")]
 public sealed class HostileValueProperties() : CodecTest("""
     akka.actor.provider = remote

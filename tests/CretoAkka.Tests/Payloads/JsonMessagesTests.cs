@@ -224,7 +224,7 @@ public sealed class JsonMessagesTests : IDisposable
         for (var i = 0; i < 1_000; i++)
             codec.TryWrite(vote, isPlain: false, out _, out _);
 
-        // The bytes themselves, and what keeps them until they are acknowledged.
+        // Allows for the serialized bytes and the object that holds them until they are acknowledged.
         Assert.InRange((GC.GetAllocatedBytesForCurrentThread() - before) / 1_000, 0, 150);
     }
 

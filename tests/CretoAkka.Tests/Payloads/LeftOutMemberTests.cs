@@ -4,7 +4,7 @@ using Newtonsoft.Json;
 
 namespace CretoAkka.Tests.Payloads;
 
-/// <summary>Private members with Newtonsoft's <c>[JsonProperty]</c> whose type cannot travel.</summary>
+/// <summary>Private members with Newtonsoft's <c>[JsonProperty]</c> whose type cannot be serialized.</summary>
 [Trait("Decision", "D18")]
 public sealed class LeftOutMemberTests : CodecTest
 {

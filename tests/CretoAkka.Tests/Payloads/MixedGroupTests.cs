@@ -8,7 +8,7 @@ using CretoAkka.Tests.Support.Virtual;
 namespace CretoAkka.Tests.Payloads;
 
 /// <summary>
-/// Values between this version and 1.0.0, which writes and reads them with Akka's serializers if it trusts its peers.
+/// Values exchanged with version 1.0.0, which writes and reads them with Akka's serializers if it trusts its peers.
 /// </summary>
 [Trait("Decision", "D18")]
 public sealed class MixedGroupTests() : CodecTest("""

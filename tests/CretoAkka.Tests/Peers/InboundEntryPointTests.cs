@@ -81,7 +81,7 @@ public sealed class InboundEntryPointTests : CircuitTestKit
     {
         get
         {
-            Assert.NotNull(Circuits); // It is there from the first use on.
+            Assert.NotNull(Circuits); // The first use of Circuits creates the entry point.
             return DoorOf("creto");
         }
     }

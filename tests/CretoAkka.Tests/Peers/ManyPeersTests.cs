@@ -20,7 +20,7 @@ public sealed class ManyPeersTests
     [Fact]
     public void Opening_closing_forwarding_and_changing_settings_allocate_in_proportion_to_the_peers()
     {
-        Allocations(Few / 10); // Whatever happens only once in a process.
+        Allocations(Few / 10); // Warm up, to exclude one-time allocations.
         var (few, many) = (Allocations(Few), Allocations(10 * Few));
 
         Assert.All(few, step => Assert.InRange(many[step.Key], 0, 15 * step.Value));
@@ -125,7 +125,7 @@ public sealed class ManyPeersTests
         return allocated;
     }
 
-    // A third of the members open. The others are refused, because no holder has been isolated for long enough.
+    // A third of the circuits open. The budget refuses the rest, because no peer has held its slot for long enough.
     private static long Lookups(int count)
     {
         var (names, gates) = (new CountingComparer(), new Dictionary<string, CircuitGate>());

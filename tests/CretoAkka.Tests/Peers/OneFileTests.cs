@@ -5,7 +5,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Peers;
 
-/// <summary>One file for all nodes.</summary>
+/// <summary>One configuration file that all nodes share.</summary>
 [Trait("Decision", "D21")]
 public sealed class OneFileTests() : TestKit("akka.loglevel = DEBUG", "node-2")
 {

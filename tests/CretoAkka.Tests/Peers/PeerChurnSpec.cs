@@ -89,7 +89,7 @@ public class PeerChurnSpec : CircuitTestKit
             {
                 Circuits.RemovePeer(Node2);
                 Circuits.AddPeer(Node2);
-                // No faster than the supervisor follows, or its mailbox grows by as much as the calls take.
+                // Wait for the supervisor, or its mailbox would keep growing while the calls run.
                 await Circuits.Supervisor.Ask<Statistics>(new GetStats(Node2));
             }
         });

@@ -9,7 +9,7 @@ public class PeerIdTests
         typeof(PeerId).GetFields(BindingFlags.Instance | BindingFlags.NonPublic)
             .Where(f => !f.Attributes.HasFlag(NotSerialized) && !f.IsDefined(typeof(IgnoreDataMemberAttribute)));
 
-    // What [NonSerialized] becomes. Its name is obsolete, what Akka's serializers make of it is not.
+    // The flag that [NonSerialized] compiles to. The enum member is obsolete, but Akka's serializers honor the flag.
     private const FieldAttributes NotSerialized = (FieldAttributes)0x80;
 
     [Fact]

@@ -31,7 +31,7 @@ public sealed class RemovedPeerTests : IDisposable
 
     [Theory]
     [InlineData(0)]
-    [InlineData(3)] // Its own messages have brought it back without an address.
+    [InlineData(3)] // By then, b's own messages have added it again, without an address.
     public void A_removed_peer_has_its_address_again_when_it_is_added(int seconds)
     {
         _network.Pass(TimeSpan.FromSeconds(seconds));
