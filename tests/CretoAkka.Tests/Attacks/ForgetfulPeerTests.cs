@@ -7,7 +7,9 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Attacks;
 
-/// <summary>A peer that answers pings but forgets every message. The trips here do not come from the failure-rate rule.</summary>
+/// <summary>
+/// A peer that answers pings but forgets every message. The trips here do not come from the failure-rate rule.
+/// </summary>
 [Trait("Decision", "D18")]
 public sealed class ForgetfulPeerTests : VirtualNetworkTest
 {

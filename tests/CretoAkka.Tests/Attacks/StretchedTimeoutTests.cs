@@ -16,7 +16,8 @@ public sealed class StretchedTimeoutTests : VirtualNetworkTest
     [Theory]
     [InlineData(50, 2000)] // Four times the timeout of the other peers is less than the base timeout.
     [InlineData(400, 3200)]
-    public void A_peer_that_always_answers_just_in_time_gets_at_most_four_times_the_timeout_of_the_others(int others, int most)
+    public void A_peer_that_always_answers_just_in_time_gets_at_most_four_times_the_timeout_of_the_others(
+        int others, int most)
     {
         var a = Network.Start("a", TestSettings.Of(Peer with { AdaptiveTimeout = Adaptive }));
         foreach (var peer in Others)

@@ -72,7 +72,8 @@ public sealed class ReplayTests : AuthenticNetworkTest
         b.Circuits.Send(A, 1);
         Network.Pass(Ms(50));
         var delivery = Assert.IsType<Delivery>(Assert.Single(a.Received.Messages));
-        Network.Tell("a", Read(Network.LogOf<Frame>("b").Last(f => IsData(f.What)).What)); // A replay from an unknown sender.
+        // A replay from an unknown sender.
+        Network.Tell("a", Read(Network.LogOf<Frame>("b").Last(f => IsData(f.What)).What));
         Network.Settle();
         a.Circuits.Supervisor.Tell(new Processed(B, delivery.Number), ActorRefs.NoSender);
         Network.Pass(Ms(100)); // Too short for the next marker to request another acknowledgement.
@@ -155,7 +156,8 @@ public sealed class ReplayTests : AuthenticNetworkTest
         Network.Pass(Ms(500));
 
         Assert.Equal([0, 1], a.Received.Messages);
-        Assert.DoesNotContain(Network.LogOf<Acknowledged>("a").Skip(before), sent => sent.What.Acknowledgement.Nonce == old[0].Nonce);
+        Assert.DoesNotContain(
+            Network.LogOf<Acknowledged>("a").Skip(before), sent => sent.What.Acknowledgement.Nonce == old[0].Nonce);
     }
 
     // Returns two nodes with a session from b to a, and a hello from b's previous process.

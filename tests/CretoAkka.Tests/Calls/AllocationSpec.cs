@@ -38,7 +38,8 @@ public class AllocationSpec : CircuitTestKit
     public void A_call_that_completes_at_once_allocates_only_its_token() => Assert.Equal(Tokens, Least(() =>
     {
         for (var i = 0; i < Times; i++)
-            Assert.True(Circuits.ExecuteAsync(Node2, static (s, _) => new ValueTask<int>(s), i).IsCompletedSuccessfully);
+            Assert.True(
+                Circuits.ExecuteAsync(Node2, static (s, _) => new ValueTask<int>(s), i).IsCompletedSuccessfully);
     }));
 
     [Fact]

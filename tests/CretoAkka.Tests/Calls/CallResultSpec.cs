@@ -51,7 +51,8 @@ public class CallResultSpec : CircuitTestKit
         Assert.True((await Circuits.TryExecuteAsync(Node2, static (task, _) => task, Task.CompletedTask)).Succeeded);
         Assert.Equal((5, 5), (await peer.ExecuteAsync(_ => five), await peer.ExecuteAsync(async _ => await five)));
         await peer.ExecuteAsync(_ => Task.CompletedTask);
-        Assert.IsType<IOException>((await Circuits.TryExecuteAsync(Node2, _ => Task.FromException(new IOException()))).Error);
+        Assert.IsType<IOException>(
+            (await Circuits.TryExecuteAsync(Node2, _ => Task.FromException(new IOException()))).Error);
         peer.ForceOpen();
         Assert.NotNull((await Circuits.TryExecuteAsync(Node2, _ => Task.CompletedTask)).Rejection);
 

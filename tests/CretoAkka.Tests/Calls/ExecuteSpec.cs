@@ -112,7 +112,8 @@ public class ExecuteSpec : CircuitTestKit
             ClassifyResult = r => r is "no" ? Outcome.Failure : Outcome.Success,
         };
         await Assert.ThrowsAsync<FormatException>(
-            async () => await Circuits.ExecuteAsync(Node2, ValueTask (_) => throw new FormatException("x"), default, options));
+            async () => await Circuits.ExecuteAsync(
+                Node2, ValueTask (_) => throw new FormatException("x"), default, options));
         Assert.Equal("no", await Circuits.ExecuteAsync(Node2, _ => ValueTask.FromResult("no"), default, options));
         var stats = Circuits.GetStats(Node2);
         Assert.Equal((0L, 1L, 1L), (stats.Successes, stats.Failures, stats.Neutral));

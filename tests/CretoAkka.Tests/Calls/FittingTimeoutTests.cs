@@ -65,7 +65,8 @@ public sealed class FittingTimeoutTests() : CallingNodeTest("creto.circuit-break
     public void Without_the_adaptive_timeout_a_probe_gets_the_request_timeout()
     {
         HalfOpenAfterTraining("append");
-        Circuits.UpdateSettings(Circuits.Settings.Default with { AdaptiveTimeout = null, RequestTimeout = Seconds(0.3) });
+        Circuits.UpdateSettings(
+            Circuits.Settings.Default with { AdaptiveTimeout = null, RequestTimeout = Seconds(0.3) });
         Virtual.Settle();
 
         Assert.Equal(Seconds(0.3), TimeoutOf(new() { Kind = "append" }));
@@ -77,7 +78,8 @@ public sealed class FittingTimeoutTests() : CallingNodeTest("creto.circuit-break
         Train("heartbeat");
 
         Assert.Equal(20, Circuits.GetLatencyStats("b", "heartbeat").Samples);
-        Assert.Equal((0, 0), (Circuits.GetLatencyStats("b", "snapshot").Samples, Circuits.GetLatencyStats("b").Samples));
+        Assert.Equal(
+            (0, 0), (Circuits.GetLatencyStats("b", "snapshot").Samples, Circuits.GetLatencyStats("b").Samples));
         Assert.Equal(Trained, TimeoutOf(new() { Kind = "heartbeat" }));
         Assert.Equal(Base, TimeoutOf(new() { Kind = "snapshot" }));
         Assert.Equal(Base, TimeoutOf());

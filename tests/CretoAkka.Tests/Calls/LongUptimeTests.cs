@@ -42,7 +42,8 @@ public sealed class LongUptimeTests : CircuitTestKit
     {
         Circuits.AddPeer(B);
         Settle();
-        var actor = PrivateField.Get<ActorBase>(((ActorRefWithCell)Circuits.Find(B)!.Peer.Actor).Underlying, "<Actor>k__BackingField");
+        var actor = PrivateField.Get<ActorBase>(
+            ((ActorRefWithCell)Circuits.Find(B)!.Peer.Actor).Underlying, "<Actor>k__BackingField");
         var generation = PrivateField.Get<AtomicCounter>(actor, "_timerGen");
         generation.GetAndSet(int.MaxValue - 1);
 

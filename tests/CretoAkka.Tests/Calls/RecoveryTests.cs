@@ -18,7 +18,10 @@ public sealed class RecoveryTests() : CallingNodeTest("""
 {
     private static readonly Task<bool> Passes = Task.FromResult(true);
     private static readonly Task<bool> SaysNo = Task.FromResult(false);
-    private static readonly CallOptions OfClient = new() { IsUnavailable = end => end is Exception, ClassifyException = _ => Outcome.Failure };
+    private static readonly CallOptions OfClient = new()
+    {
+        IsUnavailable = end => end is Exception, ClassifyException = _ => Outcome.Failure
+    };
 
     private readonly Task<bool> _hangs = new TaskCompletionSource<bool>().Task;
     private volatile Task<bool> _health = Passes;
@@ -89,7 +92,8 @@ public sealed class RecoveryTests() : CallingNodeTest("""
     [Theory]
     [InlineData(4, CircuitState.Closed)]
     [InlineData(5, CircuitState.Open)]
-    public void A_call_silences_unanswered_checks_with_one_warning_until_enough_have_passed_in_a_row(int passes, CircuitState state)
+    public void A_call_silences_unanswered_checks_with_one_warning_until_enough_have_passed_in_a_row(
+        int passes, CircuitState state)
     {
         Watch("b");
         _health = Task.FromException<bool>(new IOException());
@@ -196,7 +200,8 @@ public sealed class RecoveryTests() : CallingNodeTest("""
         var call = Hang(peer, peer == "own" ? new() { Timeout = Seconds(10) } : null);
         Pass(11);
 
-        Assert.EndsWith(setting, (await Assert.ThrowsAsync<CircuitTimeoutException>(() => call)).Message, StringComparison.Ordinal);
+        Assert.EndsWith(
+            setting, (await Assert.ThrowsAsync<CircuitTimeoutException>(() => call)).Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -4,7 +4,9 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Calls;
 
-/// <summary>Calls that succeed, but take 100 ms or more. The circuit opens when half of at least four calls are that slow.</summary>
+/// <summary>
+/// Calls that succeed, but take 100 ms or more. The circuit opens when half of at least four calls are that slow.
+/// </summary>
 [Trait("Decision", "D7")]
 public sealed class SlowCallTests() : CircuitTestKit(TestSettings.Peer with
 {
@@ -59,7 +61,8 @@ public sealed class SlowCallTests() : CircuitTestKit(TestSettings.Peer with
         for (var i = 0; i < 2; i++)
         {
             var answer = new TaskCompletionSource<int>();
-            var poll = Circuits.ExecuteAsync(Peer, _ => answer.Task, options: new CallOptions { MaxWait = TimeSpan.MaxValue });
+            var poll = Circuits.ExecuteAsync(
+                Peer, _ => answer.Task, options: new CallOptions { MaxWait = TimeSpan.MaxValue });
             Virtual.Pass(Limit);
             answer.SetResult(1);
             await poll;

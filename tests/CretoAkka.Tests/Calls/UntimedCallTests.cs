@@ -25,7 +25,8 @@ public sealed class UntimedCallTests : CircuitTestKit
         var waiting = Call(hasOptions, _ => new(later.Task));
         await Assert.ThrowsAsync<IOException>(() => Call(hasOptions, _ => throw new IOException()));
         Assert.Equal(7, await Call(hasOptions, _ => new(7)));
-        await Assert.ThrowsAsync<IOException>(() => Call(hasOptions, _ => ValueTask.FromException<int>(new IOException())));
+        await Assert.ThrowsAsync<IOException>(
+            () => Call(hasOptions, _ => ValueTask.FromException<int>(new IOException())));
         later.SetResult(8);
 
         Assert.Equal(8, await waiting);
@@ -35,7 +36,8 @@ public sealed class UntimedCallTests : CircuitTestKit
     [Theory]
     [MemberData(nameof(Paths))]
     [Trait("Decision", "D5")]
-    public async Task A_result_after_the_deadline_is_a_timeout_though_the_operation_never_waited(bool hasOptions, int before)
+    public async Task A_result_after_the_deadline_is_a_timeout_though_the_operation_never_waited(
+        bool hasOptions, int before)
     {
         await Succeed(before);
 

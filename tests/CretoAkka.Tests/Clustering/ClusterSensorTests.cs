@@ -75,7 +75,8 @@ public sealed class ClusterSensorTests : ClusterTest
         sensor.Tell(new ClusterEvent.MemberUp(Of(b)));
         sensor.Tell(new ClusterEvent.MemberRemoved(Of(c).Copy(MemberStatus.Removed), MemberStatus.Down));
 
-        var advice = await warnings.FishForMessageAsync<Warning>(w => w.ToString().Contains("Restart that", StringComparison.Ordinal), Patience);
+        var advice = await warnings.FishForMessageAsync<Warning>(
+            w => w.ToString().Contains("Restart that", StringComparison.Ordinal), Patience);
         Assert.Contains("KeepsDownedMembers", advice.ToString(), StringComparison.Ordinal);
         Assert.Contains("has downed c,", advice.ToString(), StringComparison.Ordinal);
     }
@@ -87,7 +88,8 @@ public sealed class ClusterSensorTests : ClusterTest
     public async Task An_active_downing_provider_logs_a_warning_with_the_setting_to_change(string more, bool isWarning)
     {
         const string value = "set akka.cluster.downing-provider-class = \"\"";
-        Assert.Equal(isWarning, (await WarningsAtStartAsync(more)).Exists(w => w.Contains(value, StringComparison.Ordinal)));
+        Assert.Equal(
+            isWarning, (await WarningsAtStartAsync(more)).Exists(w => w.Contains(value, StringComparison.Ordinal)));
     }
 
     [Theory]
@@ -95,10 +97,12 @@ public sealed class ClusterSensorTests : ClusterTest
     [InlineData("[\"creto-id:b\"]", true)]
     [InlineData("[web, \"creto-id:a\"]", false)]
     [Trait("Category", "Long")]
-    public async Task A_name_in_the_cluster_that_differs_from_the_nodes_own_logs_a_warning(string roles, bool isWarning) => Assert.Equal(
-        isWarning,
-        (await WarningsAtStartAsync($"creto.node = a, akka.cluster.roles = {roles}"))
-            .Exists(w => w.Contains("add the role creto-id:a", StringComparison.Ordinal)));
+    public async Task A_name_in_the_cluster_that_differs_from_the_nodes_own_logs_a_warning(
+        string roles, bool isWarning) =>
+        Assert.Equal(
+            isWarning,
+            (await WarningsAtStartAsync($"creto.node = a, akka.cluster.roles = {roles}"))
+                .Exists(w => w.Contains("add the role creto-id:a", StringComparison.Ordinal)));
 
     [Fact]
     [Trait("Category", "Long")]
@@ -123,7 +127,8 @@ public sealed class ClusterSensorTests : ClusterTest
         foreach (var node in Systems)
             await Cluster.Get(node).JoinAsync(Cluster.Get(a).SelfAddress);
 
-        await warnings.FishForMessageAsync<Warning>(w => w.ToString().Contains("is named a too", StringComparison.Ordinal), Patience);
+        await warnings.FishForMessageAsync<Warning>(
+            w => w.ToString().Contains("is named a too", StringComparison.Ordinal), Patience);
     }
 
     [Fact]
@@ -231,7 +236,8 @@ public sealed class ClusterSensorTests : ClusterTest
         foreach (var node in new[] { a, b, c })
             Cluster.Get(node).Join(Cluster.Get(a).SelfAddress);
 
-        await AwaitAssertAsync(() => Assert.Equal(3, Cluster.Get(a).State.Members.Count(m => m.Status == MemberStatus.Up)), Patience);
+        await AwaitAssertAsync(
+            () => Assert.Equal(3, Cluster.Get(a).State.Members.Count(m => m.Status == MemberStatus.Up)), Patience);
         await AwaitAssertAsync(() => Assert.Equal(["a", "c"], MembersOf(a)), Patience);
         await sensor.Ask<ActorIdentity>(new Identify(null), Patience);
         a.EventStream.Publish(new Warning("test", GetType(), "the end"));
@@ -271,7 +277,8 @@ public sealed class ClusterSensorTests : ClusterTest
         await ExpectMsgAsync("question", Patience);
         var asker = LastSender;
         var (circuits, goOn) = (PeerCircuits.Get(b), new TaskCompletionSource<Akka.Done>());
-        CoordinatedShutdown.Get(b).AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "wait", () => goOn.Task);
+        CoordinatedShutdown.Get(b)
+            .AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "wait", () => goOn.Task);
 
         var stopped = CoordinatedShutdown.Get(b).Run(CoordinatedShutdown.ClrExitReason.Instance);
         await AwaitAssertAsync(() => Assert.Equal(["a"], MembersOf(a)), Patience);
@@ -340,7 +347,8 @@ public sealed class ClusterSensorTests : ClusterTest
             await Cluster.Get(node).JoinAsync(Cluster.Get(a).SelfAddress);
         await AwaitAssertAsync(() => Assert.Equal(["a", "b"], MembersOf(a)), Patience);
         var goOn = new TaskCompletionSource<Akka.Done>();
-        CoordinatedShutdown.Get(old).AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "wait", () => goOn.Task);
+        CoordinatedShutdown.Get(old)
+            .AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "wait", () => goOn.Task);
         var stopped = CoordinatedShutdown.Get(old).Run(CoordinatedShutdown.ClrExitReason.Instance);
         await AwaitAssertAsync(() => Assert.Equal(["a"], MembersOf(a)), Patience);
 
@@ -372,14 +380,19 @@ public sealed class ClusterSensorTests : ClusterTest
     [Trait("Category", "Long")]
     public async Task A_new_process_waits_while_its_predecessor_at_another_address_still_answers()
     {
-        var (a, old, next) = (Node("a", declares: false, more: "akka.loglevel = INFO"), Node("b", declares: false), Node("b", declares: false));
+        var (a, old, next) = (
+            Node("a", declares: false, more: "akka.loglevel = INFO"),
+            Node("b", declares: false),
+            Node("b", declares: false));
         await ReportUpAsync(old, to: a);
-        await AwaitAssertAsync(() => Assert.Equal(PeerReach.Reached, PeerCircuits.Get(a).FindPeer("b")!.Reach), Patience);
+        await AwaitAssertAsync(
+            () => Assert.Equal(PeerReach.Reached, PeerCircuits.Get(a).FindPeer("b")!.Reach), Patience);
         var log = CreateTestProbe();
         a.EventStream.Subscribe(log, typeof(Info));
 
         var greeting = GreetAsync(next, a);
-        await log.FishForMessageAsync<Info>(info => info.ToString().Contains("wait until it is up", StringComparison.Ordinal), Patience);
+        await log.FishForMessageAsync<Info>(
+            info => info.ToString().Contains("wait until it is up", StringComparison.Ordinal), Patience);
         Assert.False(greeting.IsCompleted);
         await ReportUpAsync(next, to: a);
         await greeting;
@@ -419,9 +432,11 @@ public sealed class ClusterSensorTests : ClusterTest
     [Trait("Category", "Long")]
     public async Task A_new_process_does_not_wait_for_a_dead_predecessor_whose_circuit_only_observes()
     {
-        var (a, old) = (Node("a", declares: false, more: "creto.circuit-breaker.mode = observe-only"), Node("b", declares: false));
+        var (a, old) =
+            (Node("a", declares: false, more: "creto.circuit-breaker.mode = observe-only"), Node("b", declares: false));
         await ReportUpAsync(old, to: a);
-        await AwaitAssertAsync(() => Assert.Equal(PeerReach.Reached, PeerCircuits.Get(a).FindPeer("b")!.Reach), Patience);
+        await AwaitAssertAsync(
+            () => Assert.Equal(PeerReach.Reached, PeerCircuits.Get(a).FindPeer("b")!.Reach), Patience);
         var next = Node("b");
 
         await old.Terminate();
@@ -431,11 +446,13 @@ public sealed class ClusterSensorTests : ClusterTest
 
     [Theory]
     [InlineData("on", "", "downing-provider-class = \"\"")]
-    [InlineData("on", "downing-provider-class = \"\", auto-down-unreachable-after = 9s", "auto-down-unreachable-after = off")]
+    [InlineData(
+        "on", "downing-provider-class = \"\", auto-down-unreachable-after = 9s", "auto-down-unreachable-after = off")]
     [InlineData("on", "downing-provider-class = \"\"", null)]
     [InlineData("off", "", null)]
     [Trait("Category", "Long")]
-    public async Task A_node_warns_at_its_start_if_detours_and_downing_are_both_on(string detours, string cluster, string? remedy)
+    public async Task A_node_warns_at_its_start_if_detours_and_downing_are_both_on(
+        string detours, string cluster, string? remedy)
     {
         var warnings = await WarningsAtStartAsync(
             $"creto {{ session.detours = {detours}, quorum.fault-model = crash }}\nakka.cluster {{ {cluster} }}");

@@ -44,7 +44,8 @@ public abstract class ClusterTest : TestKit
         var cluster = Cluster.Get(node);
         await cluster.JoinAsync(cluster.SelfAddress);
         await AwaitAssertAsync(() => Assert.Equal(MemberStatus.Up, cluster.SelfMember.Status), Patience);
-        await ReportAsync(new ClusterEvent.MemberUp(cluster.SelfMember.CopyUp(upNumber ?? Systems.IndexOf(node) + 1)), to);
+        await ReportAsync(
+            new ClusterEvent.MemberUp(cluster.SelfMember.CopyUp(upNumber ?? Systems.IndexOf(node) + 1)), to);
         return cluster.SelfMember;
     }
 
@@ -69,8 +70,8 @@ public abstract class ClusterTest : TestKit
     }
 
     protected ActorSystem Node(
-        string name, bool declares = true, bool followsNobody = false, string more = "", bool adds = true, TimeProvider? time = null,
-        bool keepsDowned = true)
+        string name, bool declares = true, bool followsNobody = false, string more = "", bool adds = true,
+        TimeProvider? time = null, bool keepsDowned = true)
     {
         var own = ConfigurationFactory.ParseString(
             $$"""
@@ -81,7 +82,10 @@ public abstract class ClusterTest : TestKit
         var setup = BootstrapSetup.Create().WithConfig(own.WithFallback(ConfigurationFactory.ParseString(Clustered)));
         var system = ActorSystem.Create("net", setup.And(new PeerCircuitsSetup { Time = time ?? TimeProvider.System }));
         Systems.Add(system);
-        var options = new ClusterSensorOptions { DeclaresMembers = declares, AddsPeers = adds, KeepsDownedMembers = keepsDowned };
+        var options = new ClusterSensorOptions
+        {
+            DeclaresMembers = declares, AddsPeers = adds, KeepsDownedMembers = keepsDowned
+        };
         ClusterSensor.Start(system, followsNobody ? options with { Name = static _ => null } : options);
         return system;
     }

@@ -17,7 +17,8 @@ public sealed class DeploymentTests : ClusterTest
     [Theory]
     [InlineData(MemberStatus.Exiting)]
     [InlineData(MemberStatus.Down)]
-    public async Task A_declared_member_keeps_its_address_queue_and_reference_until_its_successor_is_reported(MemberStatus last)
+    public async Task A_declared_member_keeps_its_address_queue_and_reference_until_its_successor_is_reported(
+        MemberStatus last)
     {
         var (a, old, next) = (Declared("a"), Declared("b"), Declared("b"));
         var member = await ReportUpAsync(old, to: a);
@@ -97,7 +98,8 @@ public sealed class DeploymentTests : ClusterTest
         await AwaitAssertAsync(
             async () =>
             {
-                var health = (await services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries.Single().Value;
+                var health = (await services.GetRequiredService<HealthCheckService>().CheckHealthAsync())
+                    .Entries.Single().Value;
                 Assert.Equal(status, health.Status);
                 Assert.Contains(text, health.Description, StringComparison.Ordinal);
             },
@@ -106,11 +108,13 @@ public sealed class DeploymentTests : ClusterTest
 
     private ActorSystem Declared(string name) => Node(name, declares: false, more: Members);
 
-    private static Address AddressOfB(ActorSystem node) => ActorPath.Parse(PeerCircuits.Get(node).FindPeer("b")!.Address!).Address;
+    private static Address AddressOfB(ActorSystem node) =>
+        ActorPath.Parse(PeerCircuits.Get(node).FindPeer("b")!.Address!).Address;
 
     private static async Task ReportRemovedAsync(Member member, MemberStatus last, ActorSystem to)
     {
         await ReportAsync(new MemberRemoved(member.Copy(MemberStatus.Removed), last), to);
-        await ReportAsync(new Akka.Remote.DisassociatedEvent(Cluster.Get(to).SelfAddress, member.Address, inbound: false), to);
+        await ReportAsync(
+            new Akka.Remote.DisassociatedEvent(Cluster.Get(to).SelfAddress, member.Address, inbound: false), to);
     }
 }

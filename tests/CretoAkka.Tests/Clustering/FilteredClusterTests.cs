@@ -55,7 +55,8 @@ public sealed class FilteredClusterTests : TestKit
 
         foreach (var cluster in clusters)
             AwaitAssert(
-                () => Assert.Equal(3, cluster.State.Members.Count(member => member.Status == MemberStatus.Up)), Patience);
+                () => Assert.Equal(3, cluster.State.Members.Count(member => member.Status == MemberStatus.Up)),
+                Patience);
         // Each member has a detector for every other member. Akka.Cluster fakes a detector's first heartbeat.
         AwaitAssert(() => Assert.Equal(3 * 2, Answered.All.Count(detector => detector.Heartbeats > 3)), Patience);
     }

@@ -30,7 +30,8 @@ public sealed class HostedSensorTests
 
         Assert.Equal([$"creto-id:{name}", "web"], cluster.SelfRoles.Order(StringComparer.Ordinal));
         Assert.Equal(HealthStatus.Unhealthy, before);
-        Assert.True(SpinWait.SpinUntil(() => checks.CheckHealthAsync().Result.Status == HealthStatus.Healthy, TimeSpan.FromMinutes(1)));
+        Assert.True(SpinWait.SpinUntil(
+            () => checks.CheckHealthAsync().Result.Status == HealthStatus.Healthy, TimeSpan.FromMinutes(1)));
         await host.StopAsync();
     }
 
@@ -52,7 +53,8 @@ public sealed class HostedSensorTests
     }
 
     [Theory]
-    [InlineData(true, HealthStatus.Unhealthy, "No answer yet: node-2. Not in the cluster: node-3. Reached: 1 of 3, needed: 2.")]
+    [InlineData(
+        true, HealthStatus.Unhealthy, "No answer yet: node-2. Not in the cluster: node-3. Reached: 1 of 3, needed: 2.")]
     [InlineData(false, HealthStatus.Healthy, "No peer is cut off.")]
     public async Task A_declared_member_is_not_reached_while_the_sensor_that_adds_the_peers_has_not_added_it(
         bool addsPeers, HealthStatus status, string description)
@@ -69,7 +71,8 @@ public sealed class HostedSensorTests
         await Cluster.Get(system).JoinAsync(Cluster.Get(system).SelfAddress);
 
         HealthReportEntry Health() => checks.CheckHealthAsync().Result.Entries.Single().Value;
-        SpinWait.SpinUntil(() => !Health().Description!.Contains("has not joined", StringComparison.Ordinal), TimeSpan.FromMinutes(1));
+        SpinWait.SpinUntil(
+            () => !Health().Description!.Contains("has not joined", StringComparison.Ordinal), TimeSpan.FromMinutes(1));
         Assert.Equal((status, description), (Health().Status, Health().Description));
         await host.StopAsync();
     }

@@ -31,7 +31,8 @@ public sealed class DashboardSectionTests
     [Fact]
     public void Nodes_may_be_given_as_one_text_as_on_a_command_line() => Assert.Equal(
         ["http://a:1", "http://b:2"],
-        Texts.Over("").WithValue("creto.dashboard.nodes", "http://a:1, http://b:2").ToSettings().Dashboard.Nodes.ToArray());
+        Texts.Over("").WithValue("creto.dashboard.nodes", "http://a:1, http://b:2")
+            .ToSettings().Dashboard.Nodes.ToArray());
 
     [Theory]
     [InlineData("[\"a:5080\"]")]

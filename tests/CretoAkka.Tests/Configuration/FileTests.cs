@@ -197,7 +197,8 @@ public sealed class FileTests : IDisposable
     }
 
     [Fact]
-    public void Without_files_the_settings_are_the_reference() => Assert.Equal(CretoSettings.Reference, CretoSettings.Load());
+    public void Without_files_the_settings_are_the_reference() =>
+        Assert.Equal(CretoSettings.Reference, CretoSettings.Load());
 
     private static string Refusal(string file) =>
         Assert.Throws<CretoConfigurationException>(() => CretoSettings.Load(file)).Message;

@@ -190,7 +190,8 @@ public sealed class HoconReaderTests
         {
             var ours = CretoConfiguration.Reference.WithFile(file).ToConfig();
             var sockets = File.ReadAllText(Texts.Shipped("sockets.conf")); // Akka cannot include a profile.
-            var akkas = ConfigurationFactory.ParseString(File.ReadAllText(file).Replace("include \"sockets\"", sockets, StringComparison.Ordinal))
+            var akkas = ConfigurationFactory.ParseString(
+                    File.ReadAllText(file).Replace("include \"sockets\"", sockets, StringComparison.Ordinal))
                 .WithFallback(ConfigurationFactory.ParseString(File.ReadAllText(Texts.Shipped("reference.conf"))));
 
             Assert.Equal(Flat(akkas.Root.GetObject()), Flat(ours.Root.GetObject()));

@@ -57,10 +57,13 @@ public sealed class InstanceSectionTests
     [InlineData("bulk { circuit-breaker.peers.n2.timeot = 1s }",
         "creto.instances.bulk.circuit-breaker.peers.n2.timeot is 1s; expected a known key (did you mean creto.instances.bulk.circuit-breaker.peers.n2.timeout?)")]
     [InlineData("bulk { quorum.members.a = 0 }", "creto.instances.bulk.quorum.members.a is 0; expected a whole number")]
-    [InlineData("bulk { session.min-timeout = 1h }", "creto.instances.bulk.session.min-timeout is 1h; expected at most 30s")]
+    [InlineData(
+        "bulk { session.min-timeout = 1h }", "creto.instances.bulk.session.min-timeout is 1h; expected at most 30s")]
     [InlineData("bulk = 1", "creto.instances.bulk is 1; expected a section")]
     [InlineData("\"a.b\" { }", "creto.instances.\"a.b\" is a section; expected a name of 1 to 64 ASCII letters")]
-    [InlineData("bulk { instances { x { } } }", "creto.instances.bulk.instances is a section; expected no instances in an instance")]
+    [InlineData(
+        "bulk { instances { x { } } }",
+        "creto.instances.bulk.instances is a section; expected no instances in an instance")]
     public void Errors_of_an_instance_are_found_before_it_starts(string instances, string sentence) =>
         Assert.Contains(sentence, Texts.Sentence($"creto.instances {{ {instances} }}"), StringComparison.Ordinal);
 

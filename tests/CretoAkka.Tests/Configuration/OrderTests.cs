@@ -46,9 +46,13 @@ public sealed class OrderTests
     [Fact]
     public void A_file_of_the_user_that_is_named_like_the_reference_is_blamed_too()
     {
-        var configuration = CretoConfiguration.Reference.WithText("creto.circuit-breaker.adaptive-timeout.max-samples = 9", "reference.conf");
+        var configuration = CretoConfiguration.Reference
+            .WithText("creto.circuit-breaker.adaptive-timeout.max-samples = 9", "reference.conf");
 
-        Assert.Contains("max-samples is 9; expected at least 10", Assert.Single(configuration.Check()).Sentence, StringComparison.Ordinal);
+        Assert.Contains(
+            "max-samples is 9; expected at least 10",
+            Assert.Single(configuration.Check()).Sentence,
+            StringComparison.Ordinal);
     }
 
     [Theory]

@@ -26,7 +26,10 @@ public sealed class ProfileTests
         var shipped = Directory.GetFiles(folder, "*.conf").Select(Path.GetFileName);
 
         string[] others =
-            ["reference.conf", "sockets.conf", "tls.conf", "replica.conf", "node-1.conf", "node-2.conf", "node-3.conf", "node-4.conf"];
+        [
+            "reference.conf", "sockets.conf", "tls.conf", "replica.conf", "node-1.conf", "node-2.conf", "node-3.conf",
+            "node-4.conf"
+        ];
         Assert.Equal(
             Profiles.Select(row => (string)row[0]).Concat(others).Order(StringComparer.Ordinal),
             shipped.Order(StringComparer.Ordinal));
@@ -169,6 +172,7 @@ public sealed class ProfileTests
             "Akka.Remote.Configuration.Remote.conf", typeof(RemoteSettings).Assembly);
 
         Assert.True(new RemoteSettings(akka).UsePassiveConnections);
-        Assert.False(new RemoteSettings(CretoConfiguration.Reference.ToConfig().WithFallback(akka)).UsePassiveConnections);
+        Assert.False(
+            new RemoteSettings(CretoConfiguration.Reference.ToConfig().WithFallback(akka)).UsePassiveConnections);
     }
 }

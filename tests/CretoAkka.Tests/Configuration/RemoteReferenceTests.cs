@@ -28,7 +28,8 @@ public sealed class RemoteReferenceTests : RemoteNetworkTest
         using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         var server = Node("server", more: "akka { loglevel = WARNING, remote.use-passive-connections = off }");
-        var hidden = Node("hidden", more: $"akka.remote.dot-netty.tcp.public-port = {((IPEndPoint)closed.LocalEndPoint!).Port}");
+        var hidden = Node(
+            "hidden", more: $"akka.remote.dot-netty.tcp.public-port = {((IPEndPoint)closed.LocalEndPoint!).Port}");
         var (open, target, events) = (Node("open"), CreateTestProbe(server, "target"), new RecordingRef(Sys));
         server.System.EventStream.Subscribe(events, typeof(Akka.Event.Warning));
         server.System.EventStream.Subscribe(events, typeof(Akka.Remote.AssociationErrorEvent));
@@ -39,10 +40,12 @@ public sealed class RemoteReferenceTests : RemoteNetworkTest
         Shutdown(open.System);
         hidden.Circuits.AddPeer("server", server.AddressOf("target"));
         AwaitCondition(
-            () => events.Messages.OfType<Akka.Remote.AssociationErrorEvent>().Count(e => e.RemoteAddress == hidden.Address) >= 3,
+            () => events.Messages.OfType<Akka.Remote.AssociationErrorEvent>()
+                .Count(e => e.RemoteAddress == hidden.Address) >= 3,
             TimeSpan.FromMinutes(1), PollInterval);
 
-        var warning = Assert.Single(events.Messages, line => $"{line}".Contains("use-passive-connections = on", StringComparison.Ordinal));
+        var warning = Assert.Single(
+            events.Messages, line => $"{line}".Contains("use-passive-connections = on", StringComparison.Ordinal));
         Assert.Contains($"{hidden.Address} has reached this node", $"{warning}", StringComparison.Ordinal);
     }
 

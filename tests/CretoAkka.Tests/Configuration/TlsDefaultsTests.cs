@@ -20,7 +20,8 @@ public sealed class TlsDefaultsTests
         var config = CretoConfiguration.Reference.WithText(hocon, "test").ToConfig().WithFallback(
             ConfigurationFactory.FromResource<Akka.Remote.RemoteSettings>("Akka.Remote.Configuration.Remote.conf"));
 
-        Assert.Equal((pause, connect), (config.GetTimeSpan(Pause).TotalSeconds, config.GetTimeSpan(Connect).TotalSeconds));
+        Assert.Equal(
+            (pause, connect), (config.GetTimeSpan(Pause).TotalSeconds, config.GetTimeSpan(Connect).TotalSeconds));
     }
 
     [Theory]
@@ -29,7 +30,8 @@ public sealed class TlsDefaultsTests
     public void A_file_of_authorities_stops_the_start_on_dotnetty(string transport, bool stops)
     {
         var hocon = $"{transport}\n{Tls}akka.remote.dot-netty.tcp.ssl.authority-file = ca.crt";
-        using var kit = new Akka.TestKit.Xunit2.TestKit(CretoConfiguration.Reference.WithText(hocon, "test").ToConfig());
+        using var kit = new Akka.TestKit.Xunit2.TestKit(
+            CretoConfiguration.Reference.WithText(hocon, "test").ToConfig());
 
         var failure = Record.Exception(() => PeerCircuits.Get(kit.Sys));
 
@@ -51,6 +53,8 @@ public sealed class TlsDefaultsTests
         PeerCircuits.Get(kit.Sys);
 
         Assert.Equal(warnings, log.Messages.Count);
-        Assert.All(log.Messages, line => Assert.Contains($"Set {Pause} = 120s and {Connect} = 15s", $"{line}", StringComparison.Ordinal));
+        Assert.All(
+            log.Messages,
+            line => Assert.Contains($"Set {Pause} = 120s and {Connect} = 15s", $"{line}", StringComparison.Ordinal));
     }
 }

@@ -44,13 +44,16 @@ public sealed class UnknownKeyTests
     [InlineData("sampling-duration", "failure-rate")]
     [InlineData("peers.node-2.max-failures", "peers.node-2.failure-threshold")]
     public void A_setting_of_another_breaker_is_answered_with_ours(string theirs, string ours) => Assert.EndsWith(
-        $"(did you mean creto.circuit-breaker.{ours}?).", Texts.Sentence($"creto.circuit-breaker.{theirs} = 5"), StringComparison.Ordinal);
+        $"(did you mean creto.circuit-breaker.{ours}?).",
+        Texts.Sentence($"creto.circuit-breaker.{theirs} = 5"),
+        StringComparison.Ordinal);
 
     [Theory]
     [InlineData("max-errors")]
     [InlineData("retry-timeout")]
     public void A_key_that_is_no_near_misspelling_gets_no_suggestion(string key) =>
-        Assert.EndsWith("expected a known key.", Texts.Sentence($"creto.circuit-breaker.{key} = 5"), StringComparison.Ordinal);
+        Assert.EndsWith(
+            "expected a known key.", Texts.Sentence($"creto.circuit-breaker.{key} = 5"), StringComparison.Ordinal);
 
     [Fact]
     public void An_unknown_section_is_one_problem_whatever_it_holds() => Assert.Equal(
@@ -82,7 +85,8 @@ public sealed class UnknownKeyTests
     [Fact]
     public void A_section_that_is_nearly_called_creto_starts_nothing() => Assert.Equal(
         "node.conf:1:8: cretto is a section; expected a known section (did you mean creto?).",
-        Assert.Throws<CretoConfigurationException>(() => Texts.Read("cretto { circuit-breaker.timeout = 1s }")).Message);
+        Assert.Throws<CretoConfigurationException>(
+            () => Texts.Read("cretto { circuit-breaker.timeout = 1s }")).Message);
 
     [Theory]
     [InlineData("", "", 0)]

@@ -19,7 +19,8 @@ public sealed class CarrierTests : DetourNetworkTest
 {
     private static readonly CretoSerializer Serializer = new(null);
 
-    public static TheoryData<string> Faults => ["dies", "hangs", "drops data", "drops frames", "changes frames", "drops answers"];
+    public static TheoryData<string> Faults =>
+        ["dies", "hangs", "drops data", "drops frames", "changes frames", "drops answers"];
 
     [Theory]
     [MemberData(nameof(Faults))]
@@ -54,7 +55,8 @@ public sealed class CarrierTests : DetourNetworkTest
         Network.Pass(Seconds(0.2));
 
         Assert.Equal(1000, A.Circuits.GetMessages("b").Queued);
-        Assert.True(A.Circuits.Find("b")!.Peer.IsSilent(Seconds(1), A.Circuits.Find("b")!.Now)); // Node b still counts as silent, so its next real message counts as its return.
+        // Node b still counts as silent, so its next real message counts as its return.
+        Assert.True(A.Circuits.Find("b")!.Peer.IsSilent(Seconds(1), A.Circuits.Find("b")!.Now));
     }
 
     [Fact]
@@ -74,7 +76,8 @@ public sealed class CarrierTests : DetourNetworkTest
             return [message];
         };
 
-        B.Circuits.Find("a")!.Peer.Actor.Tell(new ChannelProtocol.CameByDetour("c", (IInbound)Serializer.FromBinary(old!.Data.ToArray(), old.Manifest), Bytes: 0));
+        B.Circuits.Find("a")!.Peer.Actor.Tell(new ChannelProtocol.CameByDetour(
+            "c", (IInbound)Serializer.FromBinary(old!.Data.ToArray(), old.Manifest), Bytes: 0));
         Stream(2);
 
         Assert.Equal(0, copies);
@@ -85,7 +88,9 @@ public sealed class CarrierTests : DetourNetworkTest
     {
         Start();
         Cut("a", "c");
-        Network.PassUntil(() => A.Circuits.Find("c")!.Via is not null && Network.Nodes["c"].Circuits.Find("a")!.Via is not null, Seconds(5));
+        Network.PassUntil(
+            () => A.Circuits.Find("c")!.Via is not null && Network.Nodes["c"].Circuits.Find("a")!.Via is not null,
+            Seconds(5));
         Cut("a", "c", isCut: false);
         Stream(2.5);
         Assert.NotNull(A.Circuits.Find("c")!.Via);
@@ -101,7 +106,8 @@ public sealed class CarrierTests : DetourNetworkTest
     {
         Start("abcd", withKeys: true);
         Network.Wire("b", "d").Latency = Seconds(0.05);
-        Lie("c", "b", hop => Serializer.FromBinary(hop.Data.ToArray(), hop.Manifest) is Hello { Ping: > 0 } ? [] : [hop]);
+        Lie("c", "b", hop =>
+            Serializer.FromBinary(hop.Data.ToArray(), hop.Manifest) is Hello { Ping: > 0 } ? [] : [hop]);
         Cut();
         B.IsPaused = true;
         Network.Pass(Seconds(3), Send);
@@ -123,7 +129,8 @@ public sealed class CarrierTests : DetourNetworkTest
         var probes = new ConcurrentDictionary<long, bool>();
         Lie("c", "b", hop =>
         {
-            if (State == CircuitState.HalfOpen && Serializer.FromBinary(hop.Data.ToArray(), hop.Manifest) is AuthenticatedFrame frame)
+            if (State == CircuitState.HalfOpen
+                && Serializer.FromBinary(hop.Data.ToArray(), hop.Manifest) is AuthenticatedFrame frame)
                 probes[Mac.Frame(frame)!.Marker] = true;
             return [hop];
         });
@@ -223,7 +230,9 @@ public sealed class CarrierTests : DetourNetworkTest
                 Network.Wire($"{other}", "d").Latency = Network.Wire("d", $"{other}").Latency = Seconds(0.14);
         });
         Lie("c", "b", hop => HasMessages(hop)
-            || (Via == "c" && Serializer.FromBinary(hop.Data.ToArray(), hop.Manifest) is Hello { Ping: < 0 }) ? [] : [hop]);
+            || (Via == "c" && Serializer.FromBinary(hop.Data.ToArray(), hop.Manifest) is Hello { Ping: < 0 })
+                ? []
+                : [hop]);
         A.Circuits.DeclareTraits<int>(_ => new() { Class = Core.Queues.MessageClass.Bulk });
         Cut();
 
@@ -248,7 +257,10 @@ public sealed class CarrierTests : DetourNetworkTest
 
         Cut("d", "b", isCut: false);
 
-        Network.PassUntil(() => Via == "d", Seconds(100), () => A.Circuits.Send("b", "heartbeat", new() { SupersedeKey = "beat", Version = Network.Now.Ticks }));
+        Network.PassUntil(
+            () => Via == "d",
+            Seconds(100),
+            () => A.Circuits.Send("b", "heartbeat", new() { SupersedeKey = "beat", Version = Network.Now.Ticks }));
     }
 
     [Fact]
@@ -275,7 +287,8 @@ public sealed class CarrierTests : DetourNetworkTest
     {
         Start(members, withKeys: true, hocon: "creto.session.min-timeout = 200ms", beforeMeeting: () =>
         {
-            foreach (var (near, far) in members[..3].SelectMany(_ => members[3..], (near, far) => ($"{near}", $"{far}")))
+            foreach (var (near, far) in
+                members[..3].SelectMany(_ => members[3..], (near, far) => ($"{near}", $"{far}")))
                 Network.Wire(near, far).Latency = Network.Wire(far, near).Latency = Seconds(latency);
         });
         Break("c", "drops frames");
@@ -297,7 +310,9 @@ public sealed class CarrierTests : DetourNetworkTest
 
         Stream(15);
 
-        Assert.Equal(["c", "d", "e"], A.EventsOf<DetourStarted>().Select(started => started.Via.Value).Order(StringComparer.Ordinal));
+        Assert.Equal(
+            ["c", "d", "e"],
+            A.EventsOf<DetourStarted>().Select(started => started.Via.Value).Order(StringComparer.Ordinal));
         Assert.Equal("e", Via);
     }
 
@@ -307,7 +322,8 @@ public sealed class CarrierTests : DetourNetworkTest
         Start("abcd", withKeys: true);
         Assert.Equal("c", Detour());
         var freeAt = Network.Now;
-        Network.Wire("c", "b").Delay = _ => (freeAt = (freeAt > Network.Now ? freeAt : Network.Now) + Seconds(0.2)) - Network.Now;
+        Network.Wire("c", "b").Delay = _ =>
+            (freeAt = (freeAt > Network.Now ? freeAt : Network.Now) + Seconds(0.2)) - Network.Now;
 
         Stream(5);
 
@@ -319,7 +335,8 @@ public sealed class CarrierTests : DetourNetworkTest
     public void Hellos_that_a_carrier_has_kept_do_not_displace_a_new_session()
     {
         Start(withKeys: true, beforeMeeting: () => Cut());
-        var kept = Network.LogOf<Detoured>("c").Select(entry => entry.What).Where(hop => hop is { Source: "a", Manifest: "H" })
+        var kept = Network.LogOf<Detoured>("c").Select(entry => entry.What)
+            .Where(hop => hop is { Source: "a", Manifest: "H" })
             .Select(hop => Serializer.FromBinary(hop.Data.ToArray(), hop.Manifest)).ToList();
         Cut(isCut: false);
         Network.Wire("a", "b").Carries = message => [.. kept, message];
@@ -335,9 +352,10 @@ public sealed class CarrierTests : DetourNetworkTest
     [Fact]
     public void A_frame_size_that_a_carrier_has_changed_ends_with_the_detour()
     {
-        static Detoured Shrink(Detoured hop) => Serializer.FromBinary(hop.Data.ToArray(), hop.Manifest) is Welcome welcome
-            ? hop with { Data = Serializer.ToBinary(welcome with { MaxBytes = 1 }) }
-            : hop;
+        static Detoured Shrink(Detoured hop) =>
+            Serializer.FromBinary(hop.Data.ToArray(), hop.Manifest) is Welcome welcome
+                ? hop with { Data = Serializer.ToBinary(welcome with { MaxBytes = 1 }) }
+                : hop;
         Start(withKeys: true, beforeMeeting: () =>
         {
             Cut();
@@ -420,7 +438,8 @@ public sealed class CarrierTests : DetourNetworkTest
         Start(withKeys: true, beforeMeeting: () =>
         {
             Cut();
-            Network.Wire("c", "b").Carries = message => message is Detoured { Source: "a", Manifest: "H" } hop ? Provoke(hop) : [message];
+            Network.Wire("c", "b").Carries = message =>
+                message is Detoured { Source: "a", Manifest: "H" } hop ? Provoke(hop) : [message];
             Network.Wire("c", "a").Loses = message => message is Detoured { Manifest: "S" };
         });
         var denial = Network.LogOf<Detoured>("b").Select(entry => entry.What).Last(hop => hop.Manifest == "S");
@@ -442,7 +461,8 @@ public sealed class CarrierTests : DetourNetworkTest
         Start(withKeys: true, beforeMeeting: () =>
         {
             Cut();
-            Lie("c", "a", hop => Serializer.FromBinary(hop.Data.ToArray(), hop.Manifest) is Welcome { Ping: > 0 } ? Hold(hop) : [hop]);
+            Lie("c", "a", hop =>
+                Serializer.FromBinary(hop.Data.ToArray(), hop.Manifest) is Welcome { Ping: > 0 } ? Hold(hop) : [hop]);
         });
         StartNode("b");
         Network.Introduce();
@@ -500,7 +520,8 @@ public sealed class CarrierTests : DetourNetworkTest
     [InlineData("d", "c", "damaged")]
     [InlineData("a", "b", "damaged", "a manifest that holds data")]
     [Trait("Category", "Long")]
-    public void A_message_that_is_no_hop_of_a_detour_between_members_is_dropped_with_one_warning(string source, string addressee, string reason, string manifest = "H")
+    public void A_message_that_is_no_hop_of_a_detour_between_members_is_dropped_with_one_warning(
+        string source, string addressee, string reason, string manifest = "H")
     {
         Start("abcd");
 
@@ -522,7 +543,9 @@ public sealed class CarrierTests : DetourNetworkTest
 
         Stream(3);
 
-        Assert.Single(Network.Nodes["c"].Warnings, warning => warning.Contains("not passed on to b: this node has not added", StringComparison.Ordinal));
+        Assert.Single(
+            Network.Nodes["c"].Warnings,
+            warning => warning.Contains("not passed on to b: this node has not added", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -533,7 +556,10 @@ public sealed class CarrierTests : DetourNetworkTest
         Network.Pass(Seconds(0.05));
         var (last, before) = (Network.LogOf<Detoured>("a")[^1].What, Network.LogOf<Detoured>("c").Count);
 
-        foreach (var hop in new[] { last, last with { Number = 9999, Key = null }, last with { Number = 9999, Key = new(new byte[32]) } })
+        foreach (var hop in new[]
+            {
+                last, last with { Number = 9999, Key = null }, last with { Number = 9999, Key = new(new byte[32]) }
+            })
             Network.Tell("c", Serializer.FromBinary(Serializer.ToBinary(hop), Serializer.Manifest(hop)));
         Network.Settle();
 
@@ -545,14 +571,20 @@ public sealed class CarrierTests : DetourNetworkTest
     [InlineData(false, 100_000, 10)]
     [InlineData(false, 1, 3640)]
     [Trait("Category", "Long")]
-    public void A_carrier_can_leave_only_1_MiB_or_a_few_dozen_signatures_in_the_mailbox_of_a_source(bool isHello, int bytes, int passed)
+    public void A_carrier_can_leave_only_1_MiB_or_a_few_dozen_signatures_in_the_mailbox_of_a_source(
+        bool isHello, int bytes, int passed)
     {
         Start();
-        var (mailbox, gate) = (new RecordingRef(B.System), new CircuitGate("a", TestSettings.Peer, new(TimeProvider.System), notify: null));
+        var (mailbox, gate) = (
+            new RecordingRef(B.System),
+            new CircuitGate("a", TestSettings.Peer, new(TimeProvider.System), notify: null));
         (gate.Peer.Actor, gate.Peer.Address) = (mailbox, VirtualNode.AddressOf("a"));
         var members = new OneGate(gate, B.Circuits.GetQuorum().Membership);
-        var carriers = new Carriers((ExtendedActorSystem)B.System, "b", isEnabled: true, members, new(B.System.Log, _ => { }));
-        object content = isHello ? new Hello("a", 1, 1, -1, 1, WireVersion) : new Frame("a", 1, 1, 0, 0, "", [new(1, 1, "", new byte[bytes])]);
+        var carriers = new Carriers(
+            (ExtendedActorSystem)B.System, "b", isEnabled: true, members, new(B.System.Log, _ => { }));
+        object content = isHello
+            ? new Hello("a", 1, 1, -1, 1, WireVersion)
+            : new Frame("a", 1, 1, 0, 0, "", [new(1, 1, "", new byte[bytes])]);
         var hop = new Detoured("c", 0, 0, "a", "b", Serializer.Manifest(content), Serializer.ToBinary(content));
 
         for (var i = 0; i < 10_000; i++)
@@ -595,7 +627,8 @@ public sealed class CarrierTests : DetourNetworkTest
         Start(beforeMeeting: () =>
         {
             foreach (var (from, to) in Network.Nodes.Keys.SelectMany(other => new[] { (older, other), (other, older) }))
-                Network.Wire(from, to).Carries = message => [message is Hello hello ? hello with { HighestVersion = 4 } : message];
+                Network.Wire(from, to).Carries = message =>
+                    [message is Hello hello ? hello with { HighestVersion = 4 } : message];
         });
         Cut();
 
@@ -614,7 +647,9 @@ public sealed class CarrierTests : DetourNetworkTest
         Stream(5);
 
         Assert.Equal(0, Arrived);
-        Assert.Single(Network.Nodes["c"].Warnings, warning => warning.Contains("from a are dropped: detours are off", StringComparison.Ordinal));
+        Assert.Single(
+            Network.Nodes["c"].Warnings,
+            warning => warning.Contains("from a are dropped: detours are off", StringComparison.Ordinal));
     }
 
     // Replaces the first hello with a frame of an unknown session, so that the addressee signs a denial.
@@ -634,12 +669,15 @@ public sealed class CarrierTests : DetourNetworkTest
             case "drops data": Lie(carrier, "b", hop => HasMessages(hop) ? [] : [hop]); break;
             case "drops frames": Lie(carrier, "b", hop => hop.Manifest is "F" or "FC" ? [] : [hop]); break;
             case "drops answers": Lie(carrier, "a", hop => hop.Manifest == "W" ? [hop] : []); break;
-            default: Lie(carrier, "b", hop => [HasMessages(hop) ? hop with { Data = Flipped(hop.Data.ToArray()) } : hop]); break;
+            default:
+                Lie(carrier, "b", hop => [HasMessages(hop) ? hop with { Data = Flipped(hop.Data.ToArray()) } : hop]);
+                break;
         }
     }
 
     private static bool HasMessages(Detoured hop) =>
-        Serializer.FromBinary(hop.Data.ToArray(), hop.Manifest) is AuthenticatedFrame frame && !Mac.Frame(frame)!.Payloads.IsEmpty;
+        Serializer.FromBinary(hop.Data.ToArray(), hop.Manifest) is AuthenticatedFrame frame
+        && !Mac.Frame(frame)!.Payloads.IsEmpty;
 
     private static byte[] Flipped(byte[] bytes)
     {

@@ -83,5 +83,6 @@ public abstract class DetourNetworkTest : IDisposable
 
     /// <summary>Lets a carrier change the messages that it relays to a node, before it adds the hop's MAC.</summary>
     private protected void Lie(string carrier, string to, Func<Detoured, IEnumerable<object>> change) =>
-        Network.Wire(carrier, to).Carries = message => message is Detoured hop && hop.Source != carrier ? change(hop) : [message];
+        Network.Wire(carrier, to).Carries = message =>
+            message is Detoured hop && hop.Source != carrier ? change(hop) : [message];
 }

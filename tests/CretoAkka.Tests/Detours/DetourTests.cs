@@ -21,7 +21,8 @@ public sealed class DetourTests : DetourNetworkTest
     [InlineData(false, true, false)]
     [InlineData(false, true, true)]
     [Trait("Category", "Long")]
-    public void A_cut_link_delays_messages_for_less_than_a_second_and_opens_no_circuit(bool there, bool back, bool withKeys)
+    public void A_cut_link_delays_messages_for_less_than_a_second_and_opens_no_circuit(
+        bool there, bool back, bool withKeys)
     {
         Start(withKeys: withKeys);
         Stream(1);
@@ -149,7 +150,9 @@ public sealed class DetourTests : DetourNetworkTest
         Network.Pass(Seconds(0.1));
 
         Assert.Equal(large, B.Received.Messages[^1]);
-        Assert.Equal(((PeerId?)"a", withKeys ? "a" : null), (PeerCircuits.PeerOf(sender), PeerCircuits.ProvenSender(sender)?.Value));
+        Assert.Equal(
+            ((PeerId?)"a", withKeys ? "a" : null),
+            (PeerCircuits.PeerOf(sender), PeerCircuits.ProvenSender(sender)?.Value));
         Assert.Equal("thanks", await ask);
     }
 
@@ -167,7 +170,9 @@ public sealed class DetourTests : DetourNetworkTest
 
         Network.Pass(Seconds(0.4));
 
-        var passed = Network.Log.Skip(before).Where(entry => entry is { Node: "c", To: "b" }).Sum(entry => (entry.What as Detoured)?.Data.Length);
+        var passed = Network.Log.Skip(before)
+            .Where(entry => entry is { Node: "c", To: "b" })
+            .Sum(entry => (entry.What as Detoured)?.Data.Length);
         Assert.InRange(passed!.Value, 64 * 1024, 132 * 1024);
     }
 
@@ -190,11 +195,13 @@ public sealed class DetourTests : DetourNetworkTest
     {
         Start();
         Cut();
-        A.System.ActorSelection("/user/creto/circuit-b-*").Tell(new ChannelProtocol.AssociationChanged(IsConnected: false));
+        A.System.ActorSelection("/user/creto/circuit-b-*")
+            .Tell(new ChannelProtocol.AssociationChanged(IsConnected: false));
 
         Assert.InRange(Stream(2), TimeSpan.Zero, Seconds(0.2));
 
-        A.System.ActorSelection("/user/creto/circuit-b-*").Tell(new ChannelProtocol.AssociationChanged(IsConnected: false));
+        A.System.ActorSelection("/user/creto/circuit-b-*")
+            .Tell(new ChannelProtocol.AssociationChanged(IsConnected: false));
         Stream(1);
         Assert.Equal(0, A.Circuits.GetStats("b").Failures);
     }
@@ -233,7 +240,8 @@ public sealed class DetourTests : DetourNetworkTest
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_restart_is_noticed_although_the_circuit_cannot_open_and_a_hello_reaches_the_new_process_first(bool isOfSession)
+    public void A_restart_is_noticed_although_the_circuit_cannot_open_and_a_hello_reaches_the_new_process_first(
+        bool isOfSession)
     {
         Start(withKeys: true);
         var hello = Network.Log.First(entry => entry is { Node: "a", To: "b", What: Hello }).What;
@@ -265,7 +273,9 @@ public sealed class DetourTests : DetourNetworkTest
 
         Stream(20);
 
-        Assert.Equal([new DetourStarted("b", "c"), new DetourEnded("b")], A.Events.Messages.Where(e => e is DetourStarted or DetourEnded));
+        Assert.Equal(
+            [new DetourStarted("b", "c"), new DetourEnded("b")],
+            A.Events.Messages.Where(e => e is DetourStarted or DetourEnded));
     }
 
     [Fact]
@@ -355,7 +365,8 @@ public sealed class DetourTests : DetourNetworkTest
     [InlineData(MessageClass.Bulk)]
     [InlineData(MessageClass.Bulk, 50)]
     [InlineData(MessageClass.Normal, 5)]
-    public void Frames_return_early_from_a_detour_that_cannot_carry_the_load(MessageClass of, int maxQueued = int.MaxValue)
+    public void Frames_return_early_from_a_detour_that_cannot_carry_the_load(
+        MessageClass of, int maxQueued = int.MaxValue)
     {
         Start();
         Network.Wire("a", "c").Latency = Seconds(0.15);
@@ -563,7 +574,8 @@ public sealed class DetourTests : DetourNetworkTest
     {
         Start();
         Detour();
-        void Hang() => _ = A.Circuits.TryExecuteAsync("b", token => new ValueTask<int>(new TaskCompletionSource<int>().Task.WaitAsync(token))).AsTask();
+        void Hang() => _ = A.Circuits.TryExecuteAsync(
+            "b", token => new ValueTask<int>(new TaskCompletionSource<int>().Task.WaitAsync(token))).AsTask();
         Network.Pass(Seconds(25), Hang);
         Network.PassUntil(() => State == CircuitState.HalfOpen, Seconds(35), Hang);
 
@@ -750,8 +762,12 @@ public sealed class DetourTests : DetourNetworkTest
         Assert.DoesNotContain(Network.Log, entry => entry.What is PrimaryReport or QuorumProtocol.PrimarySuspected);
         Cut(isCut: false);
         Stream(10);
-        Assert.Equal(["The direct link to b has failed, so its messages go via c. Check the network between the two nodes"], A.Warnings);
-        Assert.Equal([new DetourStarted("b", "c"), new DetourEnded("b")], A.Events.Messages.Where(e => e is DetourStarted or DetourEnded));
+        Assert.Equal(
+            ["The direct link to b has failed, so its messages go via c. Check the network between the two nodes"],
+            A.Warnings);
+        Assert.Equal(
+            [new DetourStarted("b", "c"), new DetourEnded("b")],
+            A.Events.Messages.Where(e => e is DetourStarted or DetourEnded));
     }
 
     [Fact]
@@ -771,7 +787,8 @@ public sealed class DetourTests : DetourNetworkTest
     [Fact]
     public void Byzantine_faults_without_keys_are_refused_at_the_start()
     {
-        var refusal = Assert.Throws<CretoConfigurationException>(() => Network.Start("a", hocon: "creto.session.detours = on"));
+        var refusal =
+            Assert.Throws<CretoConfigurationException>(() => Network.Start("a", hocon: "creto.session.detours = on"));
 
         Assert.Equal("creto.session.detours", Assert.Single(refusal.Problems).Key);
     }
@@ -790,5 +807,6 @@ public sealed class DetourTests : DetourNetworkTest
     }
 
     private void Call(bool fails) =>
-        _ = A.Circuits.TryExecuteAsync("b", _ => fails ? ValueTask.FromException<int>(new IOException()) : new(0)).AsTask();
+        _ = A.Circuits.TryExecuteAsync("b", _ => fails ? ValueTask.FromException<int>(new IOException()) : new(0))
+            .AsTask();
 }

@@ -40,7 +40,8 @@ public class ElectionTests(ITestOutputHelper output)
         Assert.Equal(Seeds, SeedsWithElection(CutFollower, _ => Detours("off")));
 
         static CretoConfiguration Detours(string value) =>
-            CretoConfiguration.Reference.WithText($"creto {{ session.detours = {value}, quorum.fault-model = crash }}", "test");
+            CretoConfiguration.Reference.WithText(
+                $"creto {{ session.detours = {value}, quorum.fault-model = crash }}", "test");
     }
 
     [Fact]
@@ -106,18 +107,22 @@ public class ElectionTests(ITestOutputHelper output)
 
         raft.PassUntilCommit();
         var commits = raft.Commits.ToList();
-        raft.PassUntil(() => raft.Living.All(node => raft.LogOf(node).CommitIndex >= commits.Max(commit => commit.Index)));
+        raft.PassUntil(
+            () => raft.Living.All(node => raft.LogOf(node).CommitIndex >= commits.Max(commit => commit.Index)));
 
         Assert.Distinct(raft.Leaders.Select(leader => leader.Term));
         foreach (var log in raft.Living.Select(raft.LogOf))
-            Assert.Equal(commits.Select(commit => commit.Value), commits.Select(commit => log.Entries[commit.Index - 1].Value));
+            Assert.Equal(
+                commits.Select(commit => commit.Value), commits.Select(commit => log.Entries[commit.Index - 1].Value));
         Assert.All(raft.Network.Nodes.Values, node => Assert.Empty(node.Errors));
     });
 
     // Cut links are never restored, so later faults happen in a partitioned network.
     private static void InjectFault(VirtualRaft raft)
     {
-        var victim = raft.Living.Contains(raft.Leader) && raft.Random.Next(3) > 0 ? raft.Leader : raft.AnyBut(raft.Leader);
+        var victim = raft.Living.Contains(raft.Leader) && raft.Random.Next(3) > 0
+            ? raft.Leader
+            : raft.AnyBut(raft.Leader);
         switch (raft.Random.Next(5))
         {
             case 0 when raft.Living.Length - 1 > raft.Names.Length / 2:
@@ -168,7 +173,8 @@ public class ElectionTests(ITestOutputHelper output)
         });
 
     // The median pause with advice, divided by the median pause without advice.
-    private double PauseRatio(Action<VirtualRaft> fault) => MedianPause(fault, isAdvised: true) / MedianPause(fault, isAdvised: false);
+    private double PauseRatio(Action<VirtualRaft> fault) =>
+        MedianPause(fault, isAdvised: true) / MedianPause(fault, isAdvised: false);
 
     private double MedianPause(Action<VirtualRaft> fault, bool isAdvised)
     {
@@ -178,7 +184,8 @@ public class ElectionTests(ITestOutputHelper output)
             fault(raft);
             return raft.PassUntilCommit().TotalMilliseconds;
         }).Order().ToList();
-        output.WriteLine($"{(isAdvised ? "With" : "Without")} advice: median {pauses[Runs / 2]} ms, of {string.Join(' ', pauses)}");
+        output.WriteLine(
+            $"{(isAdvised ? "With" : "Without")} advice: median {pauses[Runs / 2]} ms, of {string.Join(' ', pauses)}");
         return pauses[Runs / 2];
     }
 }

@@ -6,7 +6,9 @@ using static ActorRaft.RaftProtocol;
 
 namespace CretoAkka.Tests.Elections;
 
-/// <summary>The sample's Raft on a seeded virtual network, with election timeouts of 1 to 2 s and 25 writes a second.</summary>
+/// <summary>
+/// The sample's Raft on a seeded virtual network, with election timeouts of 1 to 2 s and 25 writes a second.
+/// </summary>
 internal sealed class VirtualRaft : IDisposable
 {
     private static readonly TimeSpan WriteInterval = TimeSpan.FromMilliseconds(40);
@@ -100,11 +102,13 @@ internal sealed class VirtualRaft : IDisposable
 
     private static Address AddressOf(string node) => ActorPath.Parse(VirtualNode.AddressOf(node)).Address;
 
-    private void Publish(string node, AssociationEvent change) => Network.Nodes[node].System.EventStream.Publish(change);
+    private void Publish(string node, AssociationEvent change) =>
+        Network.Nodes[node].System.EventStream.Publish(change);
 
     private void StartMember(string name, CretoConfiguration settings, bool isAdvised)
     {
-        var node = Network.Start(name, settings.ToSettings(), replica: _ => Raft.Props(TimeSpan.FromSeconds(1), new(Random.Next())));
+        var node = Network.Start(
+            name, settings.ToSettings(), replica: _ => Raft.Props(TimeSpan.FromSeconds(1), new(Random.Next())));
         node.Circuits.RegisterMessages(typeof(Raft).Assembly);
         foreach (var peer in Names)
             Network.Wire(name, peer).Latency = TimeSpan.FromMilliseconds(Random.Next(1, 30));

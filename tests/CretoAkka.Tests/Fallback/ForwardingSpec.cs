@@ -73,7 +73,8 @@ public class ForwardingSpec : CircuitTestKit
         Settle();
         // Forwarded messages go through the supervisor. Block it until the second peer's circuit is open.
         Circuits.Supervisor.Tell(new HoldsUp(letGo));
-        Assert.Equal(new Forwarded("first", "second"), Send(Circuits.GetActor("first"), "first", "read", Substitutable));
+        Assert.Equal(
+            new Forwarded("first", "second"), Send(Circuits.GetActor("first"), "first", "read", Substitutable));
         Circuits.ForceOpen("second");
         Circuits.Reset("third");
         letGo.Set();
@@ -160,7 +161,8 @@ public class ForwardingSpec : CircuitTestKit
         Assert.Equal(traits.Expiry, sender.ExpectMsg<Queued>().Expires);
         Pass(TimeSpan.FromSeconds(4));
         sender.ExpectMsg(new MessageEnded("own", "read", PendingOutcome.Expired));
-        Assert.StartsWith("No healthy peer could take it", dropped.ExpectMsg<Dropped>().Reason, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "No healthy peer could take it", dropped.ExpectMsg<Dropped>().Reason, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -76,7 +76,8 @@ public class GateConcurrencyTests
                 () =>
                 {
                     for (var i = 0; i < Successes; i++)
-                        recorded += gate.Complete(succeeding, Outcome.Success, default, default) == CompletionReply.Recorded ? 1 : 0;
+                        recorded += gate.Complete(succeeding, Outcome.Success, default, default)
+                            == CompletionReply.Recorded ? 1 : 0;
                 });
 
             // Either all successes were recorded and nothing tripped, or the circuit tripped and all were stale.
@@ -91,7 +92,8 @@ public class GateConcurrencyTests
     public void A_success_is_stale_only_where_its_generation_has_passed()
     {
         // Each failure would trip unless a success comes between, so many attempts to seal fail.
-        var gate = Gate(TestSettings.Peer with { Circuit = TestSettings.Peer.Circuit with { FailureThreshold = 2 } }, _ => { });
+        var gate = Gate(
+            TestSettings.Peer with { Circuit = TestSettings.Peer.Circuit with { FailureThreshold = 2 } }, _ => { });
         var isOver = false;
         Run(
             () =>

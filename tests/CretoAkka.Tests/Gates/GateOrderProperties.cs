@@ -59,7 +59,8 @@ public class GateOrderProperties
             threads.Run(thread =>
             {
                 for (var i = 0; i < parallel[thread].Length; i++)
-                    replies[thread][i] = run.Ask(parallel[thread][i] with { Permit = Own(thread, parallel[thread][i]) });
+                    replies[thread][i] =
+                        run.Ask(parallel[thread][i] with { Permit = Own(thread, parallel[thread][i]) });
             });
             return run.HasOrder(parallel, replies);
         }, iter: RandomRuns.Of(5_000), threads: 1);

@@ -27,7 +27,8 @@ public sealed class GateProbeTests
         Gate.CompleteProbe(_world.Admit("n1"), Outcome.Neutral, default);
         _world.Time.Advance(Second);
 
-        Assert.Equal((0, 0, Second), (Gate.Circuit.ProbesSucceeded, Gate.Circuit.ProbesInFlight, Gate.Stats().TimeInState));
+        Assert.Equal(
+            (0, 0, Second), (Gate.Circuit.ProbesSucceeded, Gate.Circuit.ProbesInFlight, Gate.Stats().TimeInState));
     }
 
     [Fact]

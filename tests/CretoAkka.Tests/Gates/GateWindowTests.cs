@@ -5,7 +5,9 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Gates;
 
-/// <summary>Which outcomes enter the three windows of a gate. Each window opens the circuit when two of two outcomes are bad.</summary>
+/// <summary>
+/// Which outcomes enter the three windows of a gate. Each window opens the circuit when two of two outcomes are bad.
+/// </summary>
 [Trait("Decision", "D7")]
 public sealed class GateWindowTests
 {

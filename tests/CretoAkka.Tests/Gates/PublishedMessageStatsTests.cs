@@ -16,7 +16,8 @@ public sealed class PublishedMessageStatsTests
         {
             var before = GC.GetAllocatedBytesForCurrentThread();
             for (var i = 0; i < 100; i++)
-                published.Write(new() { Session = new(IsEstablished: true, Outstanding: i * change, SentWhileOpen: 0) });
+                published.Write(
+                    new() { Session = new(IsEstablished: true, Outstanding: i * change, SentWhileOpen: 0) });
             return GC.GetAllocatedBytesForCurrentThread() - before;
         }));
     }

@@ -83,7 +83,8 @@ internal sealed record ToldGate(
 
     private (ToldGate, object) Admit(int permit, TimeSpan now, CircuitPolicy policy)
     {
-        var step = Circuit.Step(CircuitInput.Admit(TestSettings.RequestTimeout) with { HasOwnDeadline = true }, now, policy);
+        var step = Circuit.Step(
+            CircuitInput.Admit(TestSettings.RequestTimeout) with { HasOwnDeadline = true }, now, policy);
         var admitted = step.Reply == CircuitReply.Admitted;
         var gate = Move(step.Next, keepsRecord: false);
         return (admitted

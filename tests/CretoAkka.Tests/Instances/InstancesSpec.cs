@@ -40,7 +40,8 @@ public sealed class InstancesSpec() : TestKit("""
     [Fact]
     public async Task Concurrent_threads_get_the_same_instance()
     {
-        var asked = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(() => PeerCircuits.Get(Sys, "bulk"))));
+        var asked =
+            await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(() => PeerCircuits.Get(Sys, "bulk"))));
 
         Assert.Single(asked.Distinct());
     }

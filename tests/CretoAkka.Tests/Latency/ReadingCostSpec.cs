@@ -42,7 +42,8 @@ public sealed class ReadingCostSpec
         Assert.True(timeouts.IsDue);
         var before = GC.GetAllocatedBytesForCurrentThread();
         Settle();
-        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1_000); // Scanning all peers would allocate much more.
+        // Scanning all peers would allocate much more.
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1_000);
         Assert.Equal(TimeSpan.FromMilliseconds(600), gates[7].Latency.Timeout);
 
         // A changed timeout may change the timeouts of other peers, which takes a second tick.

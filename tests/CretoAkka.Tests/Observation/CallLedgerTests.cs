@@ -5,7 +5,9 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Observation;
 
-/// <summary>The test records the outcome of every call in a ledger. At the end, each counter must equal the ledger.</summary>
+/// <summary>
+/// The test records the outcome of every call in a ledger. At the end, each counter must equal the ledger.
+/// </summary>
 [Trait("Decision", "D22")]
 public class CallLedgerTests : CircuitTestKit
 {
@@ -34,8 +36,10 @@ public class CallLedgerTests : CircuitTestKit
             Assert.Equal((name, Written(name)), (name, await scrape.Of(Peer, name + "_total")));
         foreach (var kind in Enum.GetValues<CretoAkka.Metrics.TransitionKind>())
         {
-            var (from, to) = ($"from={Word(kind.ToString().Split("To")[0])}", $"to={Word(kind.ToString().Split("To")[1])}");
-            Assert.Equal((kind, Written(kind.ToString())), (kind, await scrape.Of(Peer, "transitions_total", from, to)));
+            var (from, to) =
+                ($"from={Word(kind.ToString().Split("To")[0])}", $"to={Word(kind.ToString().Split("To")[1])}");
+            Assert.Equal(
+                (kind, Written(kind.ToString())), (kind, await scrape.Of(Peer, "transitions_total", from, to)));
         }
         Assert.Equal(Written("answered"), await scrape.Of(Peer, "fallback_total", "kind=answered"));
         Assert.Equal(Written("timeout"), await scrape.Of(Peer, "latency_count", "status=timeout"));

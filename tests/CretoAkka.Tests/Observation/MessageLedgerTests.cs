@@ -99,7 +99,8 @@ public sealed class MessageLedgerTests : VirtualNetworkTest
         Assert.Equal(7, await scrape.Of(Nowhere, "queue_outcomes_total", "reason=overflowed"));
         Assert.Equal(40, await scrape.Of(Nowhere, "queue_depth", "class=normal"));
         Assert.Equal(0, await scrape.Of(Nowhere, "queue_depth", "class=critical"));
-        Assert.Equal(a.Circuits.GetMessages(Nowhere).QueuedBytes, await scrape.Of(Nowhere, "queue_bytes", "class=normal"));
+        Assert.Equal(
+            a.Circuits.GetMessages(Nowhere).QueuedBytes, await scrape.Of(Nowhere, "queue_bytes", "class=normal"));
         Assert.Equal(0, await scrape.Of(Nowhere, "queue_outcomes_total", "reason=removed"));
     }
 

@@ -39,7 +39,10 @@ public class QuorumLedgerTests : CircuitTestKit
         Assert.Equal((0, 1), (await scrape.Of("b", "suspected"), await scrape.Of("c", "suspected")));
         Assert.Equal(0, await scrape.Of("quorum_margin"));
         foreach (var (part, weight) in ((string, long)[])
-            [("members", 4), ("quorum", 3), ("tolerated", 1), ("limit", 1), ("cut-off", 1), ("suspected", 1), ("charged", 1)])
+            [
+                ("members", 4), ("quorum", 3), ("tolerated", 1), ("limit", 1), ("cut-off", 1), ("suspected", 1),
+                ("charged", 1)
+            ])
             Assert.Equal((part, weight), (part, await scrape.Of($"quorum_weight{{part=\"{part}\"}}")));
         Assert.Equal((1, 2, 0), (await Peers("open"), await Peers("closed"), await Peers("half-open")));
 

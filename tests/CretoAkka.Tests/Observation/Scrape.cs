@@ -17,7 +17,10 @@ internal sealed class Scrape : IDisposable
         circuits.ExportTo(_metrics);
     }
 
-    /// <summary>Returns the value of a peer's series, or -1 if it is absent. Omit the prefix <c>circuit_breaker_</c> and the peer's label from the arguments.</summary>
+    /// <summary>
+    /// Returns the value of a peer's series, or -1 if it is absent. Omit the prefix <c>circuit_breaker_</c> and the
+    /// peer's label from the arguments.
+    /// </summary>
     public async Task<long> Of(PeerId peer, string metric, params string[] labels)
     {
         var all = string.Join(',', labels.Select(Quoted).Prepend($"peer_id=\"{peer}\""));
@@ -36,5 +39,6 @@ internal sealed class Scrape : IDisposable
 
     public void Dispose() => _metrics.Dispose();
 
-    private static string Quoted(string label) => label.Split('=') is [var name, var value] ? $"{name}=\"{value}\"" : label;
+    private static string Quoted(string label) =>
+        label.Split('=') is [var name, var value] ? $"{name}=\"{value}\"" : label;
 }

@@ -26,36 +26,54 @@ public sealed class AdviceTests() : CodecTest("""
     private static readonly Dictionary<string, Case> Cases = new(StringComparer.Ordinal)
     {
         ["a class"] = new(_ => new Entry(1), [typeof(Entry)], Trust: true),
-        ["members of members"] = new(_ => new Append(new([new(1)])), [typeof(Append), typeof(Batch), typeof(Entry)], Trust: true),
+        ["members of members"] =
+            new(_ => new Append(new([new(1)])), [typeof(Append), typeof(Batch), typeof(Entry)], Trust: true),
         ["a known record with an unknown member"] = new(_ => new KnownHolder(new(1)), [typeof(Entry)], Trust: true),
         ["a generic record"] = new(_ => new Box<Entry>(new(1)), [typeof(Box<Entry>), typeof(Entry)], Trust: true),
-        ["an abstract member"] = new(_ => new Log([]), [typeof(Log), typeof(Put), typeof(Entry), typeof(Delete)], Trust: true),
-        ["unknown subtypes"] = new(_ => new IVote[] { new No(), new Maybe() }, [typeof(No), typeof(Maybe)], Trust: true),
+        ["an abstract member"] =
+            new(_ => new Log([]), [typeof(Log), typeof(Put), typeof(Entry), typeof(Delete)], Trust: true),
+        ["unknown subtypes"] =
+            new(_ => new IVote[] { new No(), new Maybe() }, [typeof(No), typeof(Maybe)], Trust: true),
         ["a list"] = new(_ => ImmutableArray.Create(new Entry(1)), [typeof(Entry)], Trust: true),
         ["a deep list"] = new(_ => Array.Empty<int[][][][]>(), [typeof(int[][][][][])], Trust: true),
-        ["a dictionary"] = new(_ => new Dictionary<int, Entry>(), [typeof(Entry), typeof(Dictionary<int, Entry>)], Trust: true),
+        ["a dictionary"] =
+            new(_ => new Dictionary<int, Entry>(), [typeof(Entry), typeof(Dictionary<int, Entry>)], Trust: true),
         ["a tuple"] = new(_ => (1, "a"), [typeof((int, string))], Trust: true),
         ["an enum of .NET"] = new(_ => DayOfWeek.Monday, [typeof(DayOfWeek)]),
         ["a success"] = new(_ => new Status.Success(new Entry(1)), [typeof(Entry)], Trust: true),
         ["an actor reference"] = new(actor => new Subscribe(actor), [], Trust: true, Serializer: true),
-        ["an actor reference in a member"] = new(actor => new Box<Subscribe>(new(actor)), [], Trust: true, Serializer: true),
+        ["an actor reference in a member"] =
+            new(actor => new Box<Subscribe>(new(actor)), [], Trust: true, Serializer: true),
         ["a list of actor references"] = new(actor => new List<IActorRef> { actor }, [], Trust: true, Serializer: true),
         ["an object member"] = new(_ => new Box<object>("a"), [], Trust: true, Serializer: true),
         ["a subtype with an object member"] = new(_ => new IVote[] { new Loose(1) }, [], Trust: true, Serializer: true),
         ["a member of .NET"] = new(_ => new Box<Version>(new(1, 2)), [], Trust: true, Serializer: true),
-        ["a large dictionary"] = new(_ => Enumerable.Range(0, 2000).ToDictionary(i => i), [typeof(Dictionary<int, int>)], Trust: true),
+        ["a large dictionary"] =
+            new(_ => Enumerable.Range(0, 2000).ToDictionary(i => i), [typeof(Dictionary<int, int>)], Trust: true),
         ["a type of .NET"] = new(_ => new Uri("urn:a"), [], Serializer: true),
         ["a delegate"] = new(_ => new Box<Action>(() => { }), [], Serializer: true),
         ["a task"] = new(_ => new Box<Task<int>>(new TaskCompletionSource<int>().Task), [], Serializer: true),
         ["keys that are objects"] = new(_ => new Dictionary<Yes, int> { [new()] = 1 }, [], Serializer: true),
         ["a hidden parameter"] = new(_ => new Hidden(1), [], Serializer: true),
         ["an endless generic type"] = new(_ => new Growing<int>(), [], Serializer: true),
-        ["a query"] = new(_ => Enumerable.Range(0, 2).Select(i => new Entry(i)), [typeof(Entry)]) { Fix = ("use an array", new Entry[] { new(0) }) },
-        ["a set"] = new(_ => new HashSet<Entry>(), [typeof(Entry)], Trust: true) { Fix = ("use an array", Array.Empty<Entry>()) },
-        ["two constructors"] = new(_ => new Twofold(1), [typeof(Twofold)]) { Fix = ("[JsonConstructor]", new Marked(1)) },
+        ["a query"] = new(_ => Enumerable.Range(0, 2).Select(i => new Entry(i)), [typeof(Entry)])
+        {
+            Fix = ("use an array", new Entry[] { new(0) })
+        },
+        ["a set"] = new(_ => new HashSet<Entry>(), [typeof(Entry)], Trust: true)
+        {
+            Fix = ("use an array", Array.Empty<Entry>())
+        },
+        ["two constructors"] = new(_ => new Twofold(1), [typeof(Twofold)])
+        {
+            Fix = ("[JsonConstructor]", new Marked(1))
+        },
         ["a singleton"] = new(_ => Tick.Instance, [typeof(Tick)], Trust: true),
         ["lost state"] = new(_ => new Stamped(), [typeof(Stamped)]) { Fix = ("[JsonInclude]", new Included()) },
-        ["a broken text"] = new(_ => new List<string> { "\ud800" }, []) { Fix = ("use bytes", new List<byte[]> { new byte[2] }) },
+        ["a broken text"] = new(_ => new List<string> { "\ud800" }, [])
+        {
+            Fix = ("use bytes", new List<byte[]> { new byte[2] })
+        },
         ["a set of numbers"] = new(_ => new HashSet<int>(), [typeof(HashSet<int>)], Trust: true),
         ["a queue"] = new(_ => new Queue<int>(), [], Trust: true) { Fix = ("use an array", new List<int>()) },
         ["a segment"] = new(_ => new ArraySegment<byte>([1]), []) { Fix = ("use an array", new byte[1]) },
@@ -64,7 +82,8 @@ public sealed class AdviceTests() : CodecTest("""
         {
             Fix = ("use an array", new List<int[]>()),
         },
-        ["a concurrent dictionary"] = new(_ => new ConcurrentDictionary<int, int>(), [typeof(KeyValuePair<int, int>)], Trust: true)
+        ["a concurrent dictionary"] = new(
+            _ => new ConcurrentDictionary<int, int>(), [typeof(KeyValuePair<int, int>)], Trust: true)
         {
             Fix = ("use an array", new KeyValuePair<int, int>[1]),
         },
@@ -115,13 +134,19 @@ public sealed class AdviceTests() : CodecTest("""
         var refusal = Refusal(message);
 
         Assert.StartsWith(TypeNames.Of(type) + " ", refusal, StringComparison.Ordinal);
-        Assert.Equal(expected.Register.Select(TypeNames.Of), refusal.Split("RegisterMessage<").Skip(1).Select(call => call.Split(">()")[0]));
-        Assert.Equal((expected.Trust, expected.Serializer), (Has(refusal, TrustAdvice), Has(refusal, SerializerAdvice)));
+        Assert.Equal(
+            expected.Register.Select(TypeNames.Of),
+            refusal.Split("RegisterMessage<").Skip(1).Select(call => call.Split(">()")[0]));
+        Assert.Equal(
+            (expected.Trust, expected.Serializer), (Has(refusal, TrustAdvice), Has(refusal, SerializerAdvice)));
         Assert.True(Has(refusal, expected.Fix?.Advice ?? ""), refusal);
         if (expected.Register.Length > 0 || expected.Fix is not null)
-            AssertArrives(new(Node, 100_000, MessageTable.Empty.With([.. Known, .. expected.Register])), expected.Fix?.Message ?? message);
+            AssertArrives(
+                new(Node, 100_000, MessageTable.Empty.With([.. Known, .. expected.Register])),
+                expected.Fix?.Message ?? message);
         if (Has(refusal, "add \"CretoAkka.Tests\" to the list creto.session.messages"))
-            AssertArrives(new(Node, 100_000, MessageTable.Empty.With(GetType().Assembly)), expected.Fix?.Message ?? message);
+            AssertArrives(
+                new(Node, 100_000, MessageTable.Empty.With(GetType().Assembly)), expected.Fix?.Message ?? message);
         if (expected.Trust)
             AssertArrives(new(Node, 100_000, MessageTable.Empty.With(Known), trustsPeers: true), message);
         if (expected.Serializer)
@@ -132,9 +157,11 @@ public sealed class AdviceTests() : CodecTest("""
     public void Trust_is_not_advised_where_akka_writes_only_bound_types()
     {
         using var strict = ActorSystem.Create(
-            "strict", "akka { loglevel = OFF, stdout-loglevel = OFF, actor.serialization-settings.allow-unregistered-types = off }");
+            "strict",
+            "akka { loglevel = OFF, stdout-loglevel = OFF, actor.serialization-settings.allow-unregistered-types = off }");
 
-        new PayloadCodec((ExtendedActorSystem)strict, 1000).TryWrite(new Box<object>(1), isPlain: false, out _, out var refusal);
+        new PayloadCodec((ExtendedActorSystem)strict, 1000)
+            .TryWrite(new Box<object>(1), isPlain: false, out _, out var refusal);
 
         Assert.Equal((false, true), (Has(refusal!, TrustAdvice), Has(refusal!, SerializerAdvice)));
     }
@@ -224,11 +251,15 @@ public sealed class AdviceTests() : CodecTest("""
     [Fact]
     public void A_receiver_names_all_the_member_types_that_it_lacks()
     {
-        var written = Write(new(Node, 1000, MessageTable.Empty.With(typeof(Append), typeof(Batch), typeof(Entry))), new Append(new([])));
+        var written = Write(
+            new(Node, 1000, MessageTable.Empty.With(typeof(Append), typeof(Batch), typeof(Entry))),
+            new Append(new([])));
         var receiver = new PayloadCodec(Node, 1000, MessageTable.Empty.With(typeof(Append)));
 
         Assert.Null(receiver.Read(written, out var refusal));
-        Assert.Equal($"this node must call RegisterMessage<{TypeNames.Of(typeof(Batch))}>() and RegisterMessage<{TypeNames.Of(typeof(Entry))}>()", refusal);
+        Assert.Equal(
+            $"this node must call RegisterMessage<{TypeNames.Of(typeof(Batch))}>() and RegisterMessage<{TypeNames.Of(typeof(Entry))}>()",
+            refusal);
         receiver.Register(table => table.With(typeof(Batch), typeof(Entry)));
         Assert.IsType<Append>(receiver.Read(written));
     }
@@ -243,7 +274,9 @@ public sealed class AdviceTests() : CodecTest("""
     private static bool Has(string text, string part) => text.Contains(part, StringComparison.Ordinal);
 
     private static void AssertArrives(PayloadCodec codec, object message) =>
-        Assert.IsType(message.GetType(), codec.Read(Write(codec, message), out var refusal) ?? throw new InvalidOperationException(refusal));
+        Assert.IsType(
+            message.GetType(),
+            codec.Read(Write(codec, message), out var refusal) ?? throw new InvalidOperationException(refusal));
 
     private void AssertArrivesWithSerializer(object message)
     {
@@ -253,7 +286,8 @@ public sealed class AdviceTests() : CodecTest("""
         AssertArrives(new(Node, 1000), message);
     }
 
-    private sealed record Case(Func<IActorRef, object> Make, Type[] Register, bool Trust = false, bool Serializer = false)
+    private sealed record Case(
+        Func<IActorRef, object> Make, Type[] Register, bool Trust = false, bool Serializer = false)
     {
         public (string Advice, object Message)? Fix { get; init; }
     }

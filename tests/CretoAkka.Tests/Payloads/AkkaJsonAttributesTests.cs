@@ -30,7 +30,8 @@ public sealed class AkkaJsonAttributesTests() : CodecTest("akka.loglevel = WARNI
         Assert.Equal(new Needed("p"), Pass(new Needed("p")));
         Assert.Equal([new Needed("q")], Pass(new[] { new Needed("q") }));
 
-        Assert.Contains("no effect on the field 'Password'", $"{Assert.Single(log.Messages)}", StringComparison.Ordinal);
+        Assert.Contains(
+            "no effect on the field 'Password'", $"{Assert.Single(log.Messages)}", StringComparison.Ordinal);
     }
 
     [Fact]

@@ -6,7 +6,9 @@ using CretoAkka.Payloads;
 
 namespace CretoAkka.Tests.Payloads;
 
-/// <summary>Tests of messages that one codec writes and reads. It knows the types that are nested in the test.</summary>
+/// <summary>
+/// Tests of messages that one codec writes and reads. It knows the types that are nested in the test.
+/// </summary>
 public abstract class CodecTest(string hocon = "") : IDisposable
 {
     protected ExtendedActorSystem Node { get; } = (ExtendedActorSystem)ActorSystem.Create(
@@ -33,7 +35,10 @@ public abstract class CodecTest(string hocon = "") : IDisposable
     protected T Pass<T>(T message)
         where T : notnull => Assert.IsAssignableFrom<T>(Codec.Read(Write(Codec, message), out var refusal) ?? refusal);
 
-    /// <summary>Returns whether a node that trusts its peers writes the message in Akka's format. Also checks that nodes can read the message with and without trust.</summary>
+    /// <summary>
+    /// Returns whether a node that trusts its peers writes the message in Akka's format. Also checks that nodes can
+    /// read the message with and without trust.
+    /// </summary>
     protected bool KeepsAkkasForm(object message)
     {
         var trusting = new PayloadCodec(Node, 1_000_000, Table, trustsPeers: true);
@@ -41,7 +46,10 @@ public abstract class CodecTest(string hocon = "") : IDisposable
         Assert.True(StateComparer.AreEqual(message, trusting.Read(written)!, out _));
         Assert.True(StateComparer.AreEqual(message, Codec.Read(written)!, out _));
         return written.Serializer != PayloadCodec.JsonMessage
-            && StateComparer.AreEqual(message, Node.Serialization.Deserialize(written.Data.ToArray(), written.Serializer, written.Manifest), out _);
+            && StateComparer.AreEqual(
+                message,
+                Node.Serialization.Deserialize(written.Data.ToArray(), written.Serializer, written.Manifest),
+                out _);
     }
 
     protected string Refusal(object message)
@@ -51,5 +59,6 @@ public abstract class CodecTest(string hocon = "") : IDisposable
     }
 
     protected object? Read<T>(string json, out string? refusal) =>
-        Codec.Read(new Payload(1, PayloadCodec.JsonMessage, typeof(T).ToString(), Encoding.UTF8.GetBytes(json)), out refusal);
+        Codec.Read(
+            new Payload(1, PayloadCodec.JsonMessage, typeof(T).ToString(), Encoding.UTF8.GetBytes(json)), out refusal);
 }

@@ -12,20 +12,22 @@ public sealed class CollectionTests : CodecTest
     private static readonly Array[] Samples =
     [
         Of(true, false), Of('a', '"'), Of("", "ä\n"), Of(Guid.Empty, Guid.AllBitsSet), Of<PeerId>("a", "b"),
-        Ends<byte>(), Ends<sbyte>(), Ends<short>(), Ends<ushort>(), Ends<int>(), Ends<uint>(), Ends<long>(), Ends<ulong>(),
-        Ends<Int128>(), Ends<UInt128>(), Ends<Half>(), Ends<float>(), Ends<double>(), Ends<decimal>(),
+        Ends<byte>(), Ends<sbyte>(), Ends<short>(), Ends<ushort>(), Ends<int>(), Ends<uint>(), Ends<long>(),
+        Ends<ulong>(), Ends<Int128>(), Ends<UInt128>(), Ends<Half>(), Ends<float>(), Ends<double>(), Ends<decimal>(),
         Of(DateTime.UnixEpoch, DateTime.MaxValue), Of(DateTimeOffset.UnixEpoch.ToOffset(TimeSpan.FromHours(2))),
         Of(DateOnly.MaxValue), Of(TimeOnly.MaxValue), Of(TimeSpan.MinValue), Of(BigInteger.Pow(-7, 99), 0),
         Of(DayOfWeek.Friday, (DayOfWeek)99), Of(new byte[1], new byte[2]), Of<Memory<byte>>(new byte[1], default),
         Of<ReadOnlyMemory<byte>>(new byte[1], default),
     ];
 
-    protected override IEnumerable<Type> Known => [typeof(Voters), typeof(Nobody), typeof(Box<IGroup>), typeof(Box<Dictionary<int, int>>)];
+    protected override IEnumerable<Type> Known =>
+        [typeof(Voters), typeof(Nobody), typeof(Box<IGroup>), typeof(Box<Dictionary<int, int>>)];
 
     [Fact]
     public void Every_type_that_the_rules_list_travels_there_and_back()
     {
-        Assert.Empty(MemberTypes.BuiltIn.Where(MemberTypes.IsSimple).Except(Samples.Select(all => all.GetType().GetElementType())));
+        Assert.Empty(MemberTypes.BuiltIn.Where(MemberTypes.IsSimple)
+            .Except(Samples.Select(all => all.GetType().GetElementType())));
         foreach (dynamic values in Samples)
             AssertTravels(values, new[] { typeof(List<>), typeof(HashSet<>), typeof(Dictionary<,>) });
         foreach (var count in (int[])[0, 1024, 1025])
@@ -90,7 +92,8 @@ public sealed class CollectionTests : CodecTest
         ];
         Codec.Register(table => table.With(collections.Select(one => one.GetType())));
 
-        Assert.All(collections, one => Assert.EndsWith("use the default comparer.", Refusal(one), StringComparison.Ordinal));
+        Assert.All(
+            collections, one => Assert.EndsWith("use the default comparer.", Refusal(one), StringComparison.Ordinal));
         Assert.Single(Send<ISet<string>>(new SortedSet<string>(order) { "a" }));
     }
 
@@ -123,9 +126,11 @@ public sealed class CollectionTests : CodecTest
         foreach (var definition in definitions)
         {
             var declared = definition.MakeGenericType([.. definition.GetGenericArguments().Select(_ => typeof(T))]);
-            if (MemberTypes.KeyOf(declared) is not null && values is byte[][] or Memory<byte>[] or ReadOnlyMemory<byte>[])
+            if (MemberTypes.KeyOf(declared) is not null
+                && values is byte[][] or Memory<byte>[] or ReadOnlyMemory<byte>[])
                 continue;
-            var sent = Activator.CreateInstance(typeof(Box<>).MakeGenericType(declared), Collections().First(declared.IsInstanceOfType))!;
+            var sent = Activator.CreateInstance(
+                typeof(Box<>).MakeGenericType(declared), Collections().First(declared.IsInstanceOfType))!;
             Codec.Register(table => table.With(sent.GetType()));
             Assert.True(StateComparer.AreEqual(sent, Pass(Pass(sent)), out _), $"{declared}");
         }

@@ -12,7 +12,8 @@ public sealed class DataClassTests : CodecTest
     public static TheoryData<object> Data =>
     [
         new Heartbeat(7), new Put(1, "k", "v"), new Wrapped("a") { Size = 3 }, new Ping(), Tick.Instance, Tock.Instance,
-        new Settable { Name = "n", Items = [1], Weight = 2 }, new Log([new Put(1, "k", "v")]), new List<Heartbeat> { new(1) },
+        new Settable { Name = "n", Items = [1], Weight = 2 }, new Log([new Put(1, "k", "v")]),
+        new List<Heartbeat> { new(1) },
     ];
 
     private protected override MessageTable Table => MessageTable.Empty.With(typeof(DataClassTests).Assembly);
@@ -36,8 +37,9 @@ public sealed class DataClassTests : CodecTest
     public void A_class_that_does_more_than_hold_data_is_no_message() => Assert.All(
         (Type[])
         [
-            typeof(Acting), typeof(ActingBase), typeof(ActingSetter), typeof(Allocating), typeof(Finalized), typeof(Counter),
-            typeof(Secret), typeof(OptIn), typeof(HeldBack), typeof(Cache), typeof(Replica), typeof(Local),
+            typeof(Acting), typeof(ActingBase), typeof(ActingSetter), typeof(Allocating), typeof(Finalized),
+            typeof(Counter), typeof(Secret), typeof(OptIn), typeof(HeldBack), typeof(Cache), typeof(Replica),
+            typeof(Local),
         ],
         type =>
         {
@@ -54,7 +56,9 @@ public sealed class DataClassTests : CodecTest
         Codec.Register(table => table.WithoutDataClasses().With(typeof(Log).Assembly));
         Assert.All(written, payload => Assert.Null(Codec.Read(payload)));
         Assert.All(messages, message => Assert.Contains(
-            "admits only registered classes. To send it, call RegisterMessage<", Refusal(message), StringComparison.Ordinal));
+            "admits only registered classes. To send it, call RegisterMessage<",
+            Refusal(message),
+            StringComparison.Ordinal));
 
         Codec.Register(table => table.With(typeof(Heartbeat), typeof(Tick), typeof(Tock), typeof(Put)));
         Assert.All(written, payload => Assert.NotNull(Codec.Read(payload)));
@@ -78,7 +82,8 @@ public sealed class DataClassTests : CodecTest
         a.Circuits.RegisterMessage<Heartbeat>();
         b.Circuits.RegisterMessages(typeof(Heartbeat).Assembly);
         if (protection.StartsWith("a connection", StringComparison.Ordinal))
-            (protection == "a connection" ? b.Circuits : PeerCircuits.Get(b.System, "bulk")).ExpectConnection("c", "/user/replica");
+            (protection == "a connection" ? b.Circuits : PeerCircuits.Get(b.System, "bulk"))
+                .ExpectConnection("c", "/user/replica");
         network.Introduce();
 
         a.Circuits.Send("b", new Heartbeat(7));

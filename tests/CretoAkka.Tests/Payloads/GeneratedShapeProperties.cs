@@ -56,7 +56,9 @@ public sealed class GeneratedShapeProperties : CodecTest
     private Type Define(bool isStruct, Member[] members)
     {
         var type = _module.DefineType(
-            $"Shape{++_types}", TypeAttributes.Public | TypeAttributes.Sealed, isStruct ? typeof(ValueType) : typeof(object));
+            $"Shape{++_types}",
+            TypeAttributes.Public | TypeAttributes.Sealed,
+            isStruct ? typeof(ValueType) : typeof(object));
         var fields = members.Select((member, i) => Define(type, i, member)).ToArray();
         var parameters = members.Index().Where(m => m.Item.IsParameter).Select(m => m.Index).ToArray();
         var constructor = type.DefineConstructor(
@@ -76,7 +78,8 @@ public sealed class GeneratedShapeProperties : CodecTest
     private static FieldBuilder Define(TypeBuilder type, int i, Member member)
     {
         var access = member is { IsProperty: false, IsPublic: true } ? FieldAttributes.Public : FieldAttributes.Private;
-        var field = type.DefineField(FieldName(i, member), typeof(int), access | (member.IsReadOnly ? FieldAttributes.InitOnly : default));
+        var field = type.DefineField(
+            FieldName(i, member), typeof(int), access | (member.IsReadOnly ? FieldAttributes.InitOnly : default));
         Action<CustomAttributeBuilder> mark = field.SetCustomAttribute;
         if (member.IsProperty)
         {
@@ -93,7 +96,10 @@ public sealed class GeneratedShapeProperties : CodecTest
         MethodBuilder Accessor(string name, Type result, Type[] parameters, OpCode operation)
         {
             var method = type.DefineMethod(
-                name, MethodAttributes.SpecialName | (member.IsPublic ? MethodAttributes.Public : MethodAttributes.Private), result, parameters);
+                name,
+                MethodAttributes.SpecialName | (member.IsPublic ? MethodAttributes.Public : MethodAttributes.Private),
+                result,
+                parameters);
             method.SetCustomAttribute(Mark<System.Runtime.CompilerServices.CompilerGeneratedAttribute>());
             var code = method.GetILGenerator();
             code.Emit(OpCodes.Ldarg_0);
@@ -105,7 +111,8 @@ public sealed class GeneratedShapeProperties : CodecTest
         }
     }
 
-    private sealed record Member(bool IsProperty, bool IsPublic, bool IsReadOnly, bool IsIncluded, bool IsParameter, int Value)
+    private sealed record Member(
+        bool IsProperty, bool IsPublic, bool IsReadOnly, bool IsIncluded, bool IsParameter, int Value)
     {
         public bool IsSent => IsIncluded || IsParameter || (IsPublic && !IsReadOnly);
 

@@ -18,9 +18,9 @@ public sealed class HostileJsonProperties : IDisposable
     // JSON tokens, tokens that System.Text.Json and other libraries treat specially, and garbage.
     private static readonly Gen<string> Pieces = Gen.OneOf(
         Gen.OneOf(
-            "{", "}", "[", "]", ",", ":", "null", "true", "0", "-1", "1e999", "\"\"", "\"a\"", "\"\\ud800\"", "99999999999999999999",
-            "\"$type\":\"System.Uri, System\"", "\"$id\":\"1\"", "\"$ref\":\"1\"", "\"View\":1", "\"Number\":2", "\"Header\":{",
-            "\"Votes\":[", "\"Weights\":{", "\"Text\":", "\"Body\":\"AAAA\""),
+            "{", "}", "[", "]", ",", ":", "null", "true", "0", "-1", "1e999", "\"\"", "\"a\"", "\"\\ud800\"",
+            "99999999999999999999", "\"$type\":\"System.Uri, System\"", "\"$id\":\"1\"", "\"$ref\":\"1\"", "\"View\":1",
+            "\"Number\":2", "\"Header\":{", "\"Votes\":[", "\"Weights\":{", "\"Text\":", "\"Body\":\"AAAA\""),
         Gen.String[0, 8]);
 
     private static readonly Gen<Proposal> Proposals = Gen.Select(
@@ -63,17 +63,28 @@ public sealed class HostileJsonProperties : IDisposable
         var read = Assert.IsType<Proposal>(_codec.Read(new(1, written!.Serializer, written.Manifest, written.Data)));
         Assert.Equal(message.Header, read.Header);
         Assert.Equal(message.Votes.AsEnumerable(), read.Votes);
-        Assert.Equal(message.Weights.OrderBy(w => w.Key, StringComparer.Ordinal), read.Weights.OrderBy(w => w.Key, StringComparer.Ordinal));
+        Assert.Equal(
+            message.Weights.OrderBy(w => w.Key, StringComparer.Ordinal),
+            read.Weights.OrderBy(w => w.Key, StringComparer.Ordinal));
         Assert.Equal(message.Body, read.Body);
     }, iter: RandomRuns.Of(2_000));
 
     public static TheoryData<string, string> Amplifying => new()
     {
-        { "votes without members", "{\"Header\":{\"View\":1},\"Weights\":{},\"Body\":\"\",\"Votes\":[" + Many("{}") + "]}" },
+        {
+            "votes without members",
+            "{\"Header\":{\"View\":1},\"Weights\":{},\"Body\":\"\",\"Votes\":[" + Many("{}") + "]}"
+        },
         { "numbers without end", "{\"Header\":{\"View\":" + new string('9', FrameLimit - 50) + "}}" },
         { "brackets", "{\"Votes\":" + new string('[', FrameLimit - 50) },
-        { "a dictionary", "{\"Weights\":{" + string.Join(',', Enumerable.Range(0, 12_000).Select(i => $"\"{i}\":1")) + "}}" },
-        { "members that nobody knows", "{" + string.Join(',', Enumerable.Range(0, 12_000).Select(i => $"\"{i}\":1")) + "}" },
+        {
+            "a dictionary",
+            "{\"Weights\":{" + string.Join(',', Enumerable.Range(0, 12_000).Select(i => $"\"{i}\":1")) + "}}"
+        },
+        {
+            "members that nobody knows",
+            "{" + string.Join(',', Enumerable.Range(0, 12_000).Select(i => $"\"{i}\":1")) + "}"
+        },
     };
 
     [Theory]
@@ -108,7 +119,8 @@ public sealed class HostileJsonProperties : IDisposable
         }
     }
 
-    private static string Many(string what) => string.Join(',', Enumerable.Repeat(what, (FrameLimit - 100) / (what.Length + 1)));
+    private static string Many(string what) =>
+        string.Join(',', Enumerable.Repeat(what, (FrameLimit - 100) / (what.Length + 1)));
 
     // Replaces unpaired surrogates, because the codec refuses a string that contains one.
     private static string Valid(string text) => string.Concat(text.EnumerateRunes());

@@ -29,8 +29,12 @@ public sealed class JsonMessagesTests : IDisposable
         new Ballot("node-2", new Vote(1, 2)),
         new Numbers(1, -2, 3, -4, 5, -6, 7, -8, Int128.MinValue, UInt128.MaxValue, (Half)1.5, 0.1f, double.NaN, 1.10m),
         new Times(
-            new DateTime(2026, 1, 2, 3, 4, 5, DateTimeKind.Utc), new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.FromHours(2)),
-            new DateOnly(2026, 1, 2), TimeOnly.MaxValue, TimeSpan.FromTicks(-1), new Guid(1, 2, 3, [4, 5, 6, 7, 8, 9, 10, 11])),
+            new DateTime(2026, 1, 2, 3, 4, 5, DateTimeKind.Utc),
+            new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.FromHours(2)),
+            new DateOnly(2026, 1, 2),
+            TimeOnly.MaxValue,
+            TimeSpan.FromTicks(-1),
+            new Guid(1, 2, 3, [4, 5, 6, 7, 8, 9, 10, 11])),
         new Others(true, 'x', "ä\"<>\n🚀", DayOfWeek.Friday, (DayOfWeek)99, null, 7, "peer"),
         new Tree(new Tree(null, 1), 2),
     ];
@@ -65,7 +69,8 @@ public sealed class JsonMessagesTests : IDisposable
         Assert.True(Codec().TryWrite(new Vote(1, 2), isPlain: false, out var written, out _));
 
         Assert.Equal("CretoAkka.Tests.Payloads.JsonMessagesTests+Vote", written!.Manifest);
-        Assert.Equal((38_272, """{"View":1,"Number":2}"""), (written.Serializer, Encoding.UTF8.GetString(written.Data.Span)));
+        Assert.Equal(
+            (38_272, """{"View":1,"Number":2}"""), (written.Serializer, Encoding.UTF8.GetString(written.Data.Span)));
     }
 
     [Fact]
@@ -99,7 +104,8 @@ public sealed class JsonMessagesTests : IDisposable
         using var system = ActorSystem.Create("open", ConfigurationFactory.ParseString(
             "akka.loglevel = OFF\nakka.stdout-loglevel = OFF\n"
             + $"akka.actor.serialization-settings.allow-unregistered-types = {writes}"));
-        var bytes = Encoding.UTF8.GetBytes($$"""{"$type":"{{typeof(UriBuilder).AssemblyQualifiedName}}","Host":"made"}""");
+        var bytes =
+            Encoding.UTF8.GetBytes($$"""{"$type":"{{typeof(UriBuilder).AssemblyQualifiedName}}","Host":"made"}""");
 
         Assert.Equal("made", Assert.IsType<UriBuilder>(system.Serialization.Deserialize(bytes, 1, "")).Host);
         Assert.Null(new PayloadCodec((ExtendedActorSystem)system, 100_000).Read(new(1, 1, "", bytes)));
@@ -143,7 +149,8 @@ public sealed class JsonMessagesTests : IDisposable
             var read = Read(codec, typeof(Vote), $$"""{"{{name}}":"System.Uri, System","View":1,"Number":2}""", out _);
             Assert.Equal(new Vote(1, 2), read);
         }
-        foreach (var type in (string[])["System.Uri", "System.Uri, System", typeof(Unregistered).AssemblyQualifiedName!, ""])
+        foreach (var type in
+            (string[])["System.Uri", "System.Uri, System", typeof(Unregistered).AssemblyQualifiedName!, ""])
         {
             Assert.Null(codec.Read(new(1, PayloadCodec.JsonMessage, type, "{}"u8.ToArray()), out var refusal));
             Assert.StartsWith("this node does not know the type", refusal, StringComparison.Ordinal);
@@ -164,18 +171,27 @@ public sealed class JsonMessagesTests : IDisposable
     public static TheoryData<object, string> Flawed => new()
     {
         { new Anything(1), $"the field 'Body' of {Here}Anything is of type object, which allows anything" },
-        { new Addressed(ActorRefs.Nobody), $"the field 'From' of {Here}Addressed is of type Akka.Actor.IActorRef, of which no subtype is a known message" },
+        {
+            new Addressed(ActorRefs.Nobody),
+            $"the field 'From' of {Here}Addressed is of type Akka.Actor.IActorRef, of which no subtype is a known message"
+        },
         { new Holder(new Unregistered(1)), "a registration is missing" },
         { new Outer(new Anything(1)), $"the field 'Body' of {Here}Anything is of type object, which allows anything" },
-        { new Numbered([[1]]), $"the field 'All' of {Here}Numbered is a set of byte[], whose hash codes a peer can make collide" },
+        {
+            new Numbered([[1]]),
+            $"the field 'All' of {Here}Numbered is a set of byte[], whose hash codes a peer can make collide"
+        },
         { new Twofold(1), $"{Here}Twofold does not have exactly one public constructor" },
         { new Converted(1), $"{Here}Converted is a collection, or has a JSON converter of its own" },
     };
 
     [Theory]
     [MemberData(nameof(Flawed))]
-    public void A_type_that_does_not_qualify_is_refused_with_the_reason(object message, string reason) => Assert.StartsWith(
-        $"{Here}{message.GetType().Name} cannot be sent, because {reason}. To send it,", Refusal(Codec(), message), StringComparison.Ordinal);
+    public void A_type_that_does_not_qualify_is_refused_with_the_reason(object message, string reason) =>
+        Assert.StartsWith(
+            $"{Here}{message.GetType().Name} cannot be sent, because {reason}. To send it,",
+            Refusal(Codec(), message),
+            StringComparison.Ordinal);
 
     [Fact]
     public void A_type_that_is_not_in_the_table_is_refused_until_it_is_registered()
@@ -196,7 +212,8 @@ public sealed class JsonMessagesTests : IDisposable
     public void The_depth_is_bounded_on_both_sides()
     {
         var codec = Codec();
-        var deep = Enumerable.Range(0, MessageJson.MaxDepth).Aggregate(new Tree(null, 0), (below, i) => new Tree(below, i));
+        var deep = Enumerable.Range(0, MessageJson.MaxDepth)
+            .Aggregate(new Tree(null, 0), (below, i) => new Tree(below, i));
         Assert.Contains("larger than the maximum allowed depth", Refusal(codec, deep), StringComparison.Ordinal);
         Assert.Null(Read(codec, typeof(Tree), string.Concat(Enumerable.Repeat("""{"Number":1,"Below":""", 40)), out _));
     }
@@ -206,7 +223,9 @@ public sealed class JsonMessagesTests : IDisposable
     {
         var table = MessageTable.Empty.With(typeof(JsonMessagesTests).Assembly);
 
-        Assert.All((Type[])[typeof(Vote), typeof(StructVote), typeof(Anything)], type => Assert.True(table.Contains(type), type.Name));
+        Assert.All(
+            (Type[])[typeof(Vote), typeof(StructVote), typeof(Anything)],
+            type => Assert.True(table.Contains(type), type.Name));
         Assert.All(
             (Type[])[typeof(Local), typeof(Harmful), typeof(Open), typeof(Generic<>), typeof(JsonMessagesTests)],
             type => Assert.False(table.Contains(type), type.Name));
@@ -234,9 +253,9 @@ public sealed class JsonMessagesTests : IDisposable
     private static readonly Type[] Known =
     [
         typeof(Vote), typeof(DerivedVote), typeof(SealedVote), typeof(StructVote), typeof(Ballot), typeof(Numbers),
-        typeof(Times), typeof(Others), typeof(Tree), typeof(Collections), typeof(Bound), typeof(Grown), typeof(GrownStruct),
-        typeof(Texts), typeof(Anything), typeof(Addressed), typeof(Holder), typeof(Outer), typeof(Numbered), typeof(Twofold),
-        typeof(Converted),
+        typeof(Times), typeof(Others), typeof(Tree), typeof(Collections), typeof(Bound), typeof(Grown),
+        typeof(GrownStruct), typeof(Texts), typeof(Anything), typeof(Addressed), typeof(Holder), typeof(Outer),
+        typeof(Numbered), typeof(Twofold), typeof(Converted),
     ];
 
     private static object? Pass(PayloadCodec codec, object message)
@@ -252,7 +271,8 @@ public sealed class JsonMessagesTests : IDisposable
     }
 
     private static object? Read(PayloadCodec codec, Type type, string json, out string? refusal) =>
-        codec.Read(new Payload(1, PayloadCodec.JsonMessage, type.ToString(), Encoding.UTF8.GetBytes(json)), out refusal);
+        codec.Read(
+            new Payload(1, PayloadCodec.JsonMessage, type.ToString(), Encoding.UTF8.GetBytes(json)), out refusal);
 
     private record Vote(int View, int Number);
 

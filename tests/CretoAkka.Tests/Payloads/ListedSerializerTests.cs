@@ -26,7 +26,8 @@ public sealed class ListedSerializerTests() : CodecTest($$"""
         Assert.Equal(new Vote(7), Codec.Read(new(1, Number, "v", new byte[] { 7 })));
 
     [Fact]
-    public void A_listed_serializer_cannot_deliver_a_control_message() => Assert.Null(Codec.Read(new(1, Number, "kill", default)));
+    public void A_listed_serializer_cannot_deliver_a_control_message() =>
+        Assert.Null(Codec.Read(new(1, Number, "kill", default)));
 
     [Fact]
     public void A_listed_serializer_is_refused_as_soon_as_it_is_bound_to_object()
@@ -86,6 +87,7 @@ public sealed class ListedSerializerTests() : CodecTest($$"""
 
         public override byte[] ToBinary(object obj) => [((Vote)obj).View];
 
-        public override object FromBinary(byte[] bytes, string manifest) => manifest == "v" ? new Vote(bytes[0]) : Kill.Instance;
+        public override object FromBinary(byte[] bytes, string manifest) =>
+            manifest == "v" ? new Vote(bytes[0]) : Kill.Instance;
     }
 }

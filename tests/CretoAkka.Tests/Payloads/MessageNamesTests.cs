@@ -12,7 +12,8 @@ public sealed class MessageNamesTests
     [Fact]
     public void The_application_assembly_code_and_settings_define_the_accepted_messages()
     {
-        var setup = new PeerCircuitsSetup { Application = typeof(MessageNamesTests).Assembly }.RegisterMessage<List<int>>();
+        var setup = new PeerCircuitsSetup { Application = typeof(MessageNamesTests).Assembly }
+            .RegisterMessage<List<int>>();
         var table = Table(setup, "CretoAkka.Core.Sessions.SessionPolicy");
 
         Assert.True(table.Contains(typeof(OfTheApplication)));
@@ -33,7 +34,8 @@ public sealed class MessageNamesTests
     [InlineData("Nowhere.At.All")]
     public void A_name_that_matches_no_assembly_or_type_stops_the_start(string name) => Assert.StartsWith(
         $"the configuration: creto.session.messages is {name}; expected the name of an assembly of this program,",
-        Assert.Throws<CretoConfigurationException>(() => Table(new PeerCircuitsSetup(), name)).Problems.Single().Sentence,
+        Assert.Throws<CretoConfigurationException>(() => Table(new PeerCircuitsSetup(), name))
+            .Problems.Single().Sentence,
         StringComparison.Ordinal);
 
     [Theory]

@@ -18,9 +18,10 @@ public sealed class MixedGroupTests() : CodecTest("""
 {
     public static TheoryData<object> Values =>
     [
-        true, 1.5, 1.5f, 1.10m, 7UL, 'x', Guid.Empty, TimeSpan.FromHours(1), DateTime.UnixEpoch, Role.Leader, Done.Instance,
-        (string[])["a", "\n//creto:AAAA"], new List<Vote> { new(1) }, ImmutableList.Create(1), new Status.Success(null),
-        new Status.Success("ok"), new Status.Success(Role.Leader), new Status.Success(new Vote(1)),
+        true, 1.5, 1.5f, 1.10m, 7UL, 'x', Guid.Empty, TimeSpan.FromHours(1), DateTime.UnixEpoch, Role.Leader,
+        Done.Instance, (string[])["a", "\n//creto:AAAA"], new List<Vote> { new(1) }, ImmutableList.Create(1),
+        new Status.Success(null), new Status.Success("ok"), new Status.Success(Role.Leader),
+        new Status.Success(new Vote(1)),
     ];
 
     private PayloadCodec Trusting => field ??= new(Node, 100_000, MessageTable.Empty.With(Known), trustsPeers: true);
@@ -76,7 +77,8 @@ public sealed class MixedGroupTests() : CodecTest("""
     [Fact]
     public void A_text_in_a_success_cannot_imitate_the_checked_form()
     {
-        var forged = Convert.ToBase64String(NestedMessage.Write(new(PayloadCodec.JsonMessage, "System.Boolean", "true"u8.ToArray(), "")));
+        var forged = Convert.ToBase64String(
+            NestedMessage.Write(new(PayloadCodec.JsonMessage, "System.Boolean", "true"u8.ToArray(), "")));
         var success = new Status.Success("\n//creto:" + forged);
 
         AssertSame(success, Trusting.Read(WriteByAkka(success)));
@@ -109,10 +111,15 @@ public sealed class MixedGroupTests() : CodecTest("""
     private Payload WriteByAkka(object value)
     {
         var serializer = Node.Serialization.FindSerializerFor(value);
-        return new(1, serializer.Identifier, Serialization.ManifestFor(serializer, value), Node.Serialization.Serialize(value));
+        return new(
+            1,
+            serializer.Identifier,
+            Serialization.ManifestFor(serializer, value),
+            Node.Serialization.Serialize(value));
     }
 
-    private object ReadByAkka(Payload payload) => Node.Serialization.Deserialize(payload.Data.ToArray(), payload.Serializer, payload.Manifest);
+    private object ReadByAkka(Payload payload) =>
+        Node.Serialization.Deserialize(payload.Data.ToArray(), payload.Serializer, payload.Manifest);
 
     private enum Role
     {

@@ -11,7 +11,8 @@ public sealed class RegistrationCheckTests : VirtualNetworkTest
     [Fact]
     public void A_type_in_the_settings_that_cannot_be_sent_is_reported_once_at_the_start()
     {
-        var a = Network.Start("a", With(session => session with { Messages = [$"{typeof(Subscribe)}", $"{typeof(Entry)}"] }));
+        var a = Network.Start(
+            "a", With(session => session with { Messages = [$"{typeof(Subscribe)}", $"{typeof(Entry)}"] }));
         var atStart = a.Warnings;
         a.Circuits.RegisterMessage<Subscribe>();
         Network.Pass(Ms(3000));
@@ -34,7 +35,10 @@ public sealed class RegistrationCheckTests : VirtualNetworkTest
         a.Circuits.RegisterMessage<Subscribe>();
         Network.Pass(Ms(3000));
 
-        Assert.StartsWith($"1 of the registered types cannot be sent. {GetType()}.Subscribe ", Assert.Single(a.Warnings), StringComparison.Ordinal);
+        Assert.StartsWith(
+            $"1 of the registered types cannot be sent. {GetType()}.Subscribe ",
+            Assert.Single(a.Warnings),
+            StringComparison.Ordinal);
     }
 
     private sealed record Subscribe(IActorRef Subscriber);

@@ -14,7 +14,8 @@ public sealed class SerializerTests : CodecTest
 {
     private static int _constructed;
 
-    public static TheoryData<object> BuiltIn => ["text", 7, 7L, new byte[] { 1 }, new FieldMask { Paths = { "x", "y" } }];
+    public static TheoryData<object> BuiltIn =>
+        ["text", 7, 7L, new byte[] { 1 }, new FieldMask { Paths = { "x", "y" } }];
 
     private PayloadCodec Trusting => field ??= new(Node, 100_000, MessageTable.Empty.With(Known), trustsPeers: true);
 
@@ -22,7 +23,8 @@ public sealed class SerializerTests : CodecTest
 
     [Theory]
     [MemberData(nameof(BuiltIn))]
-    public void Text_numbers_bytes_and_protobuf_need_no_serializer(object message) => Assert.Equal(message, Pass(message));
+    public void Text_numbers_bytes_and_protobuf_need_no_serializer(object message) =>
+        Assert.Equal(message, Pass(message));
 
     [Fact]
     public void Starting_the_circuits_keeps_the_serializers_that_were_added_in_code()
@@ -58,7 +60,9 @@ public sealed class SerializerTests : CodecTest
         Bind(typeof(object), 4712);
 
         Assert.Null(Codec.Read(Named(4711, typeof(Order)), out var refusal));
-        Assert.Equal("serializer 4711 is not bound to a type of this application, and creto.session.trusted-peers is off", refusal);
+        Assert.Equal(
+            "serializer 4711 is not bound to a type of this application, and creto.session.trusted-peers is off",
+            refusal);
         Assert.Null(Codec.Read(Named(4712, typeof(Order))));
     }
 
@@ -105,7 +109,10 @@ public sealed class SerializerTests : CodecTest
     }
 
     public static TheoryData<object> Local =>
-        [PoisonPill.Instance, new Identify(1), new CircuitProtocol.Reset("a"), new CircuitProtocol.PeerRecovered("a"), new CircuitProtocol.Sent("a"), new Tick()];
+    [
+        PoisonPill.Instance, new Identify(1), new CircuitProtocol.Reset("a"), new CircuitProtocol.PeerRecovered("a"),
+        new CircuitProtocol.Sent("a"), new Tick()
+    ];
 
     [Theory]
     [MemberData(nameof(Local))]

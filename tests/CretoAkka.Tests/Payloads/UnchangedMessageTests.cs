@@ -27,7 +27,8 @@ public sealed class UnchangedMessageTests : CodecTest
 
     [Theory]
     [MemberData(nameof(Changed))]
-    public void A_message_that_would_arrive_changed_is_refused_with_the_member_and_the_fix(object message, string member, string type) =>
+    public void A_message_that_would_arrive_changed_is_refused_with_the_member_and_the_fix(
+        object message, string member, string type) =>
         Assert.Contains(
             $"the field '{member}' of {GetType()}.{type} would arrive changed. To send it, make that field a constructor parameter"
             + " that is stored unchanged, or mark it with [JsonInclude] (with [JsonIgnore], if it is a cache).",
@@ -37,7 +38,10 @@ public sealed class UnchangedMessageTests : CodecTest
     [Fact]
     public void Half_of_a_surrogate_pair_is_refused_and_the_replacement_character_arrives()
     {
-        Assert.Contains("Hashed would arrive changed. To send it, use bytes", Refusal(new Hashed("\ud800")), StringComparison.Ordinal);
+        Assert.Contains(
+            "Hashed would arrive changed. To send it, use bytes",
+            Refusal(new Hashed("\ud800")),
+            StringComparison.Ordinal);
         Assert.Equal(new Put("\ufffd"), Pass(new Put("\ufffd")));
     }
 
@@ -112,8 +116,12 @@ public sealed class UnchangedMessageTests : CodecTest
     [Fact]
     public void A_subtype_that_cannot_travel_stops_only_the_messages_that_contain_it()
     {
-        Assert.Contains($"RegisterMessage<{GetType()}.Foreign>()", Refusal(new Log([new Foreign()])), StringComparison.Ordinal);
-        Assert.Contains($"'Body' of {GetType()}.Loose is of type object", Refusal(new Log([new Loose(1)])), StringComparison.Ordinal);
+        Assert.Contains(
+            $"RegisterMessage<{GetType()}.Foreign>()", Refusal(new Log([new Foreign()])), StringComparison.Ordinal);
+        Assert.Contains(
+            $"'Body' of {GetType()}.Loose is of type object",
+            Refusal(new Log([new Loose(1)])),
+            StringComparison.Ordinal);
     }
 
     [Theory]
@@ -138,7 +146,9 @@ public sealed class UnchangedMessageTests : CodecTest
     public void Subtypes_nest_no_deeper_than_other_members()
     {
         var deep = Enumerable.Range(0, 1000).Aggregate<int, Command>(new Put("k"), (inner, _) => new Nested(inner));
-        var json = string.Concat(Enumerable.Repeat("""{"@Nested":{"Inner":""", 100)) + """{"@Put":{"Key":"a"}}""" + new string('}', 200);
+        var json = string.Concat(Enumerable.Repeat("""{"@Nested":{"Inner":""", 100))
+            + """{"@Put":{"Key":"a"}}"""
+            + new string('}', 200);
 
         Assert.Contains("depth", Refusal(new Log([deep])), StringComparison.Ordinal);
         Assert.Null(ReadLog(json));
@@ -259,7 +269,8 @@ public sealed class UnchangedMessageTests : CodecTest
         public int Term { get; } = term;
     }
 
-    private sealed record Sparse([property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] int Weight = 7);
+    private sealed record Sparse(
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] int Weight = 7);
 
     private sealed record Hashed(string Operation)
     {
@@ -331,7 +342,10 @@ public sealed class UnchangedMessageTests : CodecTest
     }
 
     private sealed record Tuples(
-        (int Term, string Node) Value, Tuple<int, Put> Reference, KeyValuePair<string, int> Entry, (int, int, int, int, int, int, int, int) Long);
+        (int Term, string Node) Value,
+        Tuple<int, Put> Reference,
+        KeyValuePair<string, int> Entry,
+        (int, int, int, int, int, int, int, int) Long);
 
     private sealed record Named((string Must, string? May) Pair);
 

@@ -23,21 +23,26 @@ public sealed class ValueMessageTests() : CodecTest(PlainSerializer.Hocon + """
 
     public static TheoryData<object> Values =>
     [
-        true, 'ä', (byte)255, (sbyte)-1, (short)-2, (ushort)2, 3u, ulong.MaxValue, nint.MinValue, nuint.MaxValue, Int128.MinValue,
-        UInt128.MaxValue, BigInteger.Pow(7, 50), 1.10m, (Half)1.5, 0.1f, 0.1, new Guid(1, 2, 3, [4, 5, 6, 7, 8, 9, 10, 11]),
-        DateOnly.MaxValue, TimeOnly.MaxValue, TimeSpan.MinValue, new PeerId("a"), Role.Leader, (Role)99, Done.Instance, NotUsed.Instance,
+        true, 'ä', (byte)255, (sbyte)-1, (short)-2, (ushort)2, 3u, ulong.MaxValue, nint.MinValue, nuint.MaxValue,
+        Int128.MinValue, UInt128.MaxValue, BigInteger.Pow(7, 50), 1.10m, (Half)1.5, 0.1f, 0.1,
+        new Guid(1, 2, 3, [4, 5, 6, 7, 8, 9, 10, 11]), DateOnly.MaxValue, TimeOnly.MaxValue, TimeSpan.MinValue,
+        new PeerId("a"), Role.Leader, (Role)99, Done.Instance, NotUsed.Instance,
     ];
 
     public static TheoryData<IEnumerable> Lists =>
     [
-        Array.Empty<int>(), (string?[])["a", null], (int?[])[1, null], new List<Role> { Role.Leader }, ImmutableArray.Create(1.5),
-        ImmutableList.Create(new Put("k")), (Command?[])[new Put("k"), new Delete(1), null], new List<IEntry> { new Delete(1) },
-        (int[]?[])[[1], [], null], (byte[][])[[1]], new List<List<Put[]>> { new() { new[] { new Put("k") } } },
-        (IReadOnlyList<int>[])[[1, 2]], (Done[])[Done.Instance],
+        Array.Empty<int>(), (string?[])["a", null], (int?[])[1, null], new List<Role> { Role.Leader },
+        ImmutableArray.Create(1.5), ImmutableList.Create(new Put("k")), (Command?[])[new Put("k"), new Delete(1), null],
+        new List<IEntry> { new Delete(1) }, (int[]?[])[[1], [], null], (byte[][])[[1]],
+        new List<List<Put[]>> { new() { new[] { new Put("k") } } }, (IReadOnlyList<int>[])[[1, 2]],
+        (Done[])[Done.Instance],
     ];
 
     public static TheoryData<object?> Contents =>
-        [null!, "text", 7L, true, Role.Leader, Done.Instance, new Put("k"), new Bound(1), new FieldMask { Paths = { "x" } }, new byte[] { 1 }, (int[])[1]];
+    [
+        null!, "text", 7L, true, Role.Leader, Done.Instance, new Put("k"), new Bound(1),
+        new FieldMask { Paths = { "x" } }, new byte[] { 1 }, (int[])[1]
+    ];
 
     protected override IEnumerable<Type> Known => base.Known.Append(typeof(Dictionary<string, int>));
 
@@ -58,7 +63,8 @@ public sealed class ValueMessageTests() : CodecTest(PlainSerializer.Hocon + """
     [InlineData(double.Epsilon)]
     public void Special_floating_point_numbers_arrive_unchanged(double value)
     {
-        Assert.Equal($"{value} {(float)value} {(Half)value}", $"{Pass(value)} {Pass((float)value)} {Pass((Half)value)}");
+        Assert.Equal(
+            $"{value} {(float)value} {(Half)value}", $"{Pass(value)} {Pass((float)value)} {Pass((Half)value)}");
         Assert.Equal($"{value}", $"{Pass<double[]>([value])[0]}");
     }
 
@@ -99,7 +105,8 @@ public sealed class ValueMessageTests() : CodecTest(PlainSerializer.Hocon + """
     public void A_collection_expression_of_an_interface_type_arrives_as_an_array()
     {
         List<Command> more = [new Delete(1)];
-        IReadOnlyList<Command>[] lists = [[], [new Put("k")], [new Put("k"), new Delete(1)], [.. more.Where(_ => true)]];
+        IReadOnlyList<Command>[] lists =
+            [[], [new Put("k")], [new Put("k"), new Delete(1)], [.. more.Where(_ => true)]];
 
         Assert.All(lists, list => Assert.Equal(list, Assert.IsType<Command[]>(Pass(list))));
     }
@@ -112,7 +119,10 @@ public sealed class ValueMessageTests() : CodecTest(PlainSerializer.Hocon + """
     }
 
     public static TheoryData<object> Changing =>
-        ['\ud800', (string[])["\ud800"], (Vote[])[new SignedVote(1, 2)], new List<Stamped> { new() }, (object[])[1], new int[1, 1]];
+    [
+        '\ud800', (string[])["\ud800"], (Vote[])[new SignedVote(1, 2)], new List<Stamped> { new() }, (object[])[1],
+        new int[1, 1]
+    ];
 
     [Theory]
     [MemberData(nameof(Changing), DisableDiscoveryEnumeration = true)]
@@ -132,14 +142,18 @@ public sealed class ValueMessageTests() : CodecTest(PlainSerializer.Hocon + """
     }
 
     public static TheoryData<object> Forbidden =>
-        [PoisonPill.Instance, new RefusedReply("no"), new RelayedMessage("a", 1, "b", new(0, 4, "", default)), Nest(1, 100)];
+    [
+        PoisonPill.Instance, new RefusedReply("no"), new RelayedMessage("a", 1, "b", new(0, 4, "", default)),
+        Nest(1, 100)
+    ];
 
     [Theory]
     [MemberData(nameof(Forbidden), DisableDiscoveryEnumeration = true)]
     public void No_success_is_sent_with_a_control_message_or_a_message_of_the_library(object content)
     {
         Assert.NotEmpty(Refusal(new Status.Success(content)));
-        Assert.False(new PayloadCodec(Node, 1000, trustsPeers: true).TryWrite(new Status.Success(content), isPlain: false, out _, out _));
+        Assert.False(new PayloadCodec(Node, 1000, trustsPeers: true)
+            .TryWrite(new Status.Success(content), isPlain: false, out _, out _));
     }
 
     [Fact]
@@ -170,7 +184,10 @@ public sealed class ValueMessageTests() : CodecTest(PlainSerializer.Hocon + """
         Enumerable.Range(0, depth).Aggregate(content, (inner, _) => new Status.Success(inner));
 
     private static Payload InSuccess(Payload inner) => new(
-        1, PayloadCodec.JsonMessage, PayloadCodec.SuccessName, NestedMessage.Write(new(inner.Serializer, inner.Manifest, inner.Data, "")));
+        1,
+        PayloadCodec.JsonMessage,
+        PayloadCodec.SuccessName,
+        NestedMessage.Write(new(inner.Serializer, inner.Manifest, inner.Data, "")));
 
     private enum Role
     {

@@ -22,6 +22,8 @@ public sealed class AddressWarningTests : VirtualNetworkTest
         a.Circuits.AddPeer(B, $"akka.tcp://b@b:1{path}");
         a.Circuits.AddPeer(B, $"akka.tcp://b@b:1{path}");
 
-        Assert.Equal(warnings, a.Warnings.Count(line => line.Contains("is not one actor below /user", StringComparison.Ordinal)));
+        Assert.Equal(
+            warnings,
+            a.Warnings.Count(line => line.Contains("is not one actor below /user", StringComparison.Ordinal)));
     }
 }

@@ -157,7 +157,8 @@ public sealed class ClientTests : RemoteNetworkTest
         var worker = CreateTestProbe(client, "target");
         if (!isFirstReply)
             await AskAsync(client, 1);
-        client.Circuits.GetActor("server").Tell("register", await client.System.ActorSelection("/user/target").ResolveOne(Wait));
+        client.Circuits.GetActor("server").Tell(
+            "register", await client.System.ActorSelection("/user/target").ResolveOne(Wait));
         _target.ExpectMsg("register", Wait);
 
         _target.LastSender.Tell("welcome");
@@ -191,7 +192,8 @@ public sealed class ClientTests : RemoteNetworkTest
         var answer = client.Circuits.GetActor("server").Ask<string>("question", Wait);
         _target.ExpectMsg("question", Wait);
         var namesake = CreateTestProbe(_server.System);
-        _server.Circuits.Supervisor.Tell(new SessionProtocol.Hello("client", Nonce: 7, Incarnation: 7, Ping: 1, 1, 4), namesake);
+        _server.Circuits.Supervisor.Tell(
+            new SessionProtocol.Hello("client", Nonce: 7, Incarnation: 7, Ping: 1, 1, 4), namesake);
         namesake.ExpectMsg<SessionProtocol.Welcome>(Wait);
 
         _target.LastSender.Tell("answer");
@@ -448,7 +450,9 @@ public sealed class ClientTests : RemoteNetworkTest
     }
 
     private void AwaitHandOver() => AwaitCondition(
-        () => _server.Circuits.Find("client")!.Peer.Successor is { Counters.MessageStats.IsEstablished: true }, Wait, PollInterval);
+        () => _server.Circuits.Find("client")!.Peer.Successor is { Counters.MessageStats.IsEstablished: true },
+        Wait,
+        PollInterval);
 
     // Adds the client as "worker" while the reply "welcome" waits in the mailbox of the client's suspended circuit.
     private (TestProbe Worker, IInternalActorRef Circuit) HandOverWithBlockedReply(RemoteNode client)

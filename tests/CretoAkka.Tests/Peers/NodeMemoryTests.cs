@@ -17,6 +17,9 @@ public sealed class NodeMemoryTests
         var refused = Assert.Throws<CretoConfigurationException>(() => PeerCircuits.Get(system));
 
         Assert.Contains($"creto.memory.{key} is ", refused.Message, StringComparison.Ordinal);
-        Assert.Contains("expected no value, unless the program has the package CretoAkka.Persistence", refused.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "expected no value, unless the program has the package CretoAkka.Persistence",
+            refused.Message,
+            StringComparison.Ordinal);
     }
 }
