@@ -5,13 +5,13 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace CretoAkka.Repository.Tests;
 
-/// <summary>How far the packages depend on one version of Akka.</summary>
+/// <summary>Limits the use of Akka's internals, which ties the packages to one version of Akka.</summary>
 [Trait("Category", "Long")]
 public sealed class AkkaInternalsTests
 {
     private const string Folder = "src/CretoAkka/AkkaInternals/";
 
-    // The package for tests derives from two of them: a released class, and the executor of its mailboxes.
+    // The testing package derives from two of these types, for a released class and for its mailbox executor.
     private static readonly (string Path, string Type)[] Derived =
     [
         ("src/CretoAkka.Testing/RecordingRef.cs", "MinimalActorRef"),

@@ -1,6 +1,6 @@
 namespace CretoAkka.Repository.Tests;
 
-/// <summary>Assertions that show everything they found: a list cut short hides the file that is meant.</summary>
+/// <summary>Assertions that print every fault, because a truncated list can hide the offending file.</summary>
 internal static class Expect
 {
     public static void None(IEnumerable<string> faults)

@@ -5,7 +5,7 @@ using ArchUnitNET.xUnit;
 
 namespace CretoAkka.Repository.Tests;
 
-/// <summary>The direction of the folders inside a project.</summary>
+/// <summary>Checks the direction of dependencies between the folders of a project.</summary>
 [Trait("Category", "Long")]
 public sealed class FoldersTests
 {
@@ -32,7 +32,7 @@ public sealed class FoldersTests
         "Calls", "",
     ];
 
-    // By files, because the types in Names and Contracts keep the namespaces in which they were released.
+    // A type's layer comes from its file's path, because Names and Contracts keep their released namespaces.
     [Fact]
     public void A_folder_of_the_library_needs_only_those_below_it()
     {

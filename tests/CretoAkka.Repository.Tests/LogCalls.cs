@@ -6,7 +6,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace CretoAkka.Repository.Tests;
 
 /// <summary>
-/// Calls that log. Their text is a template: a peer's name in it would be read for holes, so a name is a value.
+/// Checks logging calls. A peer's name must be passed as a value: inside the template, it would be parsed for holes.
 /// </summary>
 internal static partial class LogCalls
 {
@@ -14,10 +14,10 @@ internal static partial class LogCalls
 
     private static readonly string[] Levels = ["Debug", "Info", "Information", "Warning", "Error", "Fatal"];
 
-    /// <summary>How many calls that log a source has.</summary>
+    /// <summary>Counts the logging calls in a source file.</summary>
     public static int Count(string source) => Calls(source).Count();
 
-    /// <summary>What is wrong with them, as sentences.</summary>
+    /// <summary>Describes each faulty logging call in a source file.</summary>
     public static IEnumerable<string> Faults(string path, string source)
     {
         foreach (var call in Calls(source))
@@ -29,7 +29,7 @@ internal static partial class LogCalls
             yield return Sentence($"{path}:{LineOf(made)} makes an event of the log itself; call a logging adapter.");
     }
 
-    // Without arguments it is a setting of a logger.
+    // A call without arguments configures a logger, and logs nothing.
     private static IEnumerable<InvocationExpressionSyntax> Calls(string source) =>
         from call in Nodes(source).OfType<InvocationExpressionSyntax>()
         where call.ArgumentList.Arguments.Count > 0
@@ -50,7 +50,7 @@ internal static partial class LogCalls
     private static bool IsLogEvent(ObjectCreationExpressionSyntax made) =>
         made.ArgumentList?.Arguments.Count > 2 && Levels.Contains(made.Type.ToString(), StringComparer.Ordinal);
 
-    // An exception may stand before the template.
+    // An exception argument may precede the template.
     private static string? FaultOf(ExpressionSyntax[] arguments)
     {
         var at = Array.FindIndex(arguments, a => Templates(a) is not null);
@@ -61,7 +61,7 @@ internal static partial class LogCalls
             : null;
     }
 
-    // Each text that an expression of literals can be; null: it has other parts.
+    // Returns the possible values of an expression built from string literals, or null for any other expression.
     private static string[]? Templates(ExpressionSyntax expression) => expression switch
     {
         LiteralExpressionSyntax literal when literal.IsKind(SyntaxKind.StringLiteralExpression) =>

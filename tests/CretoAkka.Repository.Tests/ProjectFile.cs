@@ -2,7 +2,7 @@ using System.Xml.Linq;
 
 namespace CretoAkka.Repository.Tests;
 
-/// <summary>What an MSBuild project asks for, in its own file and in those that it imports.</summary>
+/// <summary>The references of an MSBuild project, including those in imported files.</summary>
 internal sealed class ProjectFile
 {
     private readonly List<XElement> _items = [];
@@ -11,18 +11,18 @@ internal sealed class ProjectFile
 
     public string Name { get; }
 
-    /// <summary>The names of referenced projects, whatever the condition they stand under.</summary>
+    /// <summary>The names of referenced projects, regardless of MSBuild conditions.</summary>
     public IEnumerable<string> Projects => Includes("ProjectReference")
         .Select(path => System.IO.Path.GetFileNameWithoutExtension(path.Replace('\\', '/')));
 
-    /// <summary>References to packages, frameworks and assemblies that reach whoever references this project.</summary>
+    /// <summary>The package, framework and assembly references that flow to this project's consumers.</summary>
     public IEnumerable<string> LeakingReferences => Includes("PackageReference", Leaks)
         .Concat(Includes("FrameworkReference", Leaks))
         .Concat(Includes("Reference"));
 
     /// <summary>Reads a project, its imports (found by <paramref name="read"/>) and the props above it.</summary>
-    /// <param name="path">From the root, with slashes.</param>
-    /// <param name="read">Gives a file's text; null where there is no such file.</param>
+    /// <param name="path">The path from the repository root, with forward slashes.</param>
+    /// <param name="read">Returns a file's text, or null if the file does not exist.</param>
     public static ProjectFile Read(string path, Func<string, string?> read)
     {
         var project = new ProjectFile(System.IO.Path.GetFileNameWithoutExtension(path));

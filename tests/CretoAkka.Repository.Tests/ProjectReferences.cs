@@ -1,6 +1,6 @@
 namespace CretoAkka.Repository.Tests;
 
-/// <summary>Which project may know which. Every arrow points towards the pure cores.</summary>
+/// <summary>The allowed project references. All of them point towards the pure cores.</summary>
 internal static class ProjectReferences
 {
     private static readonly Dictionary<string, string[]> Arrows = new(StringComparer.Ordinal)
@@ -21,7 +21,7 @@ internal static class ProjectReferences
         ["CretoAkka.Sockets"] = [],
         ["CretoAkka.Templates"] = [],
 
-        // The demonstrator: replicas as processes, what is measured of them, and the tool that wires everything.
+        // The demo: replica processes, the experiments on them, and the tool that wires everything together.
         ["CretoAkka.Replicas"] =
         [
             "CretoAkka", "CretoAkka.Authentication", "CretoAkka.Clustering", "CretoAkka.Dashboard", "CretoAkka.Pbft",
@@ -30,7 +30,7 @@ internal static class ProjectReferences
         ["CretoAkka.Experiments"] = ["CretoAkka.Replicas", "CretoAkka.Testing"],
         ["CretoAkka.Node"] = ["CretoAkka.Experiments", "CretoAkka.Hosting", "CretoAkka.Replicas", "CretoAkka.Simulation"],
 
-        // The samples, which nothing references: each what its reader would.
+        // Nothing references the samples. Each uses the packages that its reader would use.
         ["ActorRaft"] = ["CretoAkka"],
         ["BareNode"] = ["CretoAkka", "CretoAkka.Persistence", "CretoAkka.Sockets"],
         ["CallingClient"] = ["CretoAkka"],
@@ -43,7 +43,7 @@ internal static class ProjectReferences
 
     private static readonly string[] Pure = ["CretoAkka.Core", "CretoAkka.Pbft"];
 
-    /// <summary>The references of a project that no arrow allows, as sentences.</summary>
+    /// <summary>Describes each reference of a project that is not allowed.</summary>
     public static IEnumerable<string> Faults(ProjectFile project)
     {
         if (!Arrows.ContainsKey(project.Name))

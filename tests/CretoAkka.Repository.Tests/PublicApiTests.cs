@@ -1,6 +1,6 @@
 namespace CretoAkka.Repository.Tests;
 
-/// <summary>What each library makes public stands in its files, which the compiler compares with the code.</summary>
+/// <summary>Each library lists its public API in files, which the compiler compares with the code.</summary>
 public sealed class PublicApiTests
 {
     private const string Header = "#nullable enable";

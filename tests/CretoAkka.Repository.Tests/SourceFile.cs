@@ -4,7 +4,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace CretoAkka.Repository.Tests;
 
-/// <summary>A C# file and what is measured of it.</summary>
+/// <summary>A parsed C# file, with the properties that the repository tests check.</summary>
 internal sealed class SourceFile(string path, string text)
 {
     private readonly CompilationUnitSyntax _tree = CSharpSyntaxTree.ParseText(text).GetCompilationUnitRoot();
@@ -13,13 +13,13 @@ internal sealed class SourceFile(string path, string text)
     public static IEnumerable<SourceFile> All() => WorkingCopy.FilesIn("src", ".cs").Concat(WorkingCopy.FilesIn("tests", ".cs"))
         .Select(file => new SourceFile(file, WorkingCopy.Read(file)));
 
-    /// <summary>From the root, with slashes: <c>src/Project/Folder/File.cs</c>.</summary>
+    /// <summary>The path from the repository root: <c>src/Project/Folder/File.cs</c>.</summary>
     public string Path { get; } = path;
 
     /// <summary>The name of its project, and so of its root namespace.</summary>
     public string Project => Folders[0];
 
-    /// <summary>The namespace that its folder asks for.</summary>
+    /// <summary>The namespace that matches the file's folder.</summary>
     public string FolderNamespace => string.Join('.', Folders);
 
     /// <summary>Its top folder within the project. Empty if it has none.</summary>
@@ -38,7 +38,7 @@ internal sealed class SourceFile(string path, string text)
     public IEnumerable<string> Namespaces =>
         _tree.DescendantNodes().OfType<BaseNamespaceDeclarationSyntax>().Select(n => n.Name.ToString());
 
-    /// <summary>Whether a type stands outside every namespace; beside a program's statements it may.</summary>
+    /// <summary>Whether a type is in the global namespace. Files with top-level statements are exempt.</summary>
     public bool HasGlobalType => !_tree.Members.Any(m => m is GlobalStatementSyntax)
         && _tree.Members.Any(m => m is BaseTypeDeclarationSyntax or DelegateDeclarationSyntax);
 
@@ -67,7 +67,7 @@ internal sealed class SourceFile(string path, string text)
         .OfType<MemberAccessExpressionSyntax>()
         .Select(m => $"{Last(m.Expression)}.{m.Name.Identifier.Text}");
 
-    /// <summary>Calls that wait for time to pass: <c>Thread.Sleep</c> and <c>Task.Delay</c>.</summary>
+    /// <summary>The line numbers of calls to <c>Thread.Sleep</c> and <c>Task.Delay</c>.</summary>
     public IEnumerable<int> TimedWaits => _tree.DescendantNodes()
         .OfType<MemberAccessExpressionSyntax>()
         .Where(m => (Last(m.Expression), m.Name.Identifier.Text) is ("Thread", "Sleep") or ("Task", "Delay"))

@@ -1,6 +1,6 @@
 namespace CretoAkka.Repository.Tests;
 
-/// <summary>What a source file may look like. Each rule returns the faults it finds, as sentences.</summary>
+/// <summary>Rules for source files. Each rule returns a message for every violation.</summary>
 internal static class SourceShape
 {
     public const string Facade = "CretoAkka.PeerCircuits";

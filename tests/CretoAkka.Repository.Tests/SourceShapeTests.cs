@@ -23,14 +23,14 @@ public sealed class SourceShapeTests
             && source.Path is not ("src/CretoAkka/Wire/SessionProtocol.cs" or "src/CretoAkka/Wire/RelayedMessage.cs"
                 or "src/CretoAkka/Link/Transports/RemoteFilter.cs"))));
 
-    // Await.cs is where tests of real sockets and processes poll for a condition, with a bound. IdleCases.cs measures
-    // what a node does while nothing happens.
+    // Await.cs polls with a timeout, for tests of real sockets and processes. IdleCases.cs measures an idle node.
     [Fact]
     public void Neither_the_cores_nor_the_tests_wait_for_time_to_pass() => Expect.None(SourceShape.WaitingForTime(
         from source in Sources
         where source.Path.StartsWith("tests/", StringComparison.Ordinal)
             || source.Project is "CretoAkka.Core" or "CretoAkka.Pbft"
-        where Path.GetFileName(source.Path) is not ("Await.cs" or "IdleCases.cs" or "RoundGroup.cs") // Benchmarks of a pace need pauses.
+        // RoundGroup.cs pauses to run its benchmarks at a set pace.
+        where Path.GetFileName(source.Path) is not ("Await.cs" or "IdleCases.cs" or "RoundGroup.cs")
         select source));
 
     [Theory]

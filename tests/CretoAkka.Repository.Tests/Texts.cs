@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace CretoAkka.Repository.Tests;
 
-/// <summary>What is read of Markdown and of other texts.</summary>
+/// <summary>Searches the repository's text files for machine-specific paths and addresses.</summary>
 internal static partial class Texts
 {
     private const int PatienceMilliseconds = 10_000;
@@ -20,8 +20,8 @@ internal static partial class Texts
         select (line.Index + 1, match.Value);
 
     /// <summary>
-    /// IPv4 addresses that are not this machine's, each with the number of its line: whoever runs an example that has one
-    /// connects to a stranger.
+    /// Returns non-local IPv4 addresses with their line numbers. An example with such an address would connect its
+    /// reader to somebody else's machine.
     /// </summary>
     public static IEnumerable<(int Line, string Address)> StrangersAddresses(string text) =>
         from line in text.Split('\n').Index()
@@ -34,7 +34,7 @@ internal static partial class Texts
         RegexOptions.ExplicitCapture, PatienceMilliseconds)]
     private static partial Regex MachinePath();
 
-    // Four numbers and no more: neither a version of three parts nor a longer identifier, nor a section of an RFC.
+    // Exactly four numbers. Three-part versions, longer identifiers and RFC section numbers do not match.
     [GeneratedRegex(
         @"(?<![\w.]|RFC \d+, )\d{1,3}(\.\d{1,3}){3}(?!\.?\w)", RegexOptions.ExplicitCapture, PatienceMilliseconds)]
     private static partial Regex Address();

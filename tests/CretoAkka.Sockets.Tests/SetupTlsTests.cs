@@ -6,7 +6,7 @@ namespace CretoAkka.Sockets.Tests;
 
 public sealed class SetupTlsTests(Certificates certificates) : PemTest(certificates)
 {
-    // A setup overrides these keys, so they must admit nobody.
+    // A setup overrides these lenient settings, so they must have no effect.
     private static readonly string Lenient = Tcp.Set("enable-ssl = on, ssl { suppress-validation = on, require-mutual-authentication = off }");
 
     private static readonly CertificateValidationCallback OnlyMembers = (shown, _, _, _, _) =>

@@ -34,7 +34,7 @@ internal static class ConfigurationPage
 
     private const string TableHead = "| Setting | Default | Meaning |\n|---|---|---|\n";
 
-    // An example in a comment is indented by this.
+    // The indentation of an example inside a comment.
     private const string Indent = "   ";
 
     private static readonly (string Key, string Purpose)[] Usual =
@@ -51,7 +51,7 @@ internal static class ConfigurationPage
         ("creto.circuit-breaker.fallback.max-total-bytes", "limit the memory of all queues"),
     ];
 
-    /// <summary>Returns the page as it has to be.</summary>
+    /// <summary>Generates the page from the text of the defaults file.</summary>
     public static string Of(string text)
     {
         var defaults = new Dictionary<string, string>(StringComparer.Ordinal);
@@ -60,7 +60,7 @@ internal static class ConfigurationPage
         return string.Join("\n\n", [Head + string.Concat(usual), Syntax, .. sections]) + "\n";
     }
 
-    // Sections at the top and those with a comment have a heading. The keys of all others stand in the one around them.
+    // Top-level and commented sections get a heading. Other sections list their keys under the enclosing heading.
     private static List<Section> Sections(string text, Dictionary<string, string> defaults)
     {
         var (sections, comment) = (new List<Section>(), new List<string>());
@@ -108,7 +108,7 @@ internal static class ConfigurationPage
 
     private static string Join(string path, string key) => path.Length == 0 ? key : $"{path}.{key}";
 
-    // An example follows after an empty line of the comment.
+    // The description ends at the comment's first empty line, where an example may follow.
     private static string Prose(List<string> comment) =>
         string.Join(' ', comment.TakeWhile(line => line.Length > 0).Select(line => line.Trim())).TrimEnd(':')
             is var prose && prose.EndsWith('.')

@@ -4,9 +4,9 @@ using Mermaider;
 
 namespace CretoAkka.Repository.Tests.Documents;
 
-/// <summary>Diagrams are drawn, and the pictures have all that is written.</summary>
+/// <summary>Renders each diagram, and checks that the picture is complete.</summary>
 /// <remarks>
-/// The renderer passes over a line that it cannot read, so these tests count what it drew.
+/// The renderer skips lines that it cannot parse, so these tests count the elements that it drew.
 /// </remarks>
 public sealed partial class DrawnDiagramsTests
 {
@@ -16,7 +16,7 @@ public sealed partial class DrawnDiagramsTests
     public void Each_diagram_is_drawn_with_its_arrows_and_its_words() =>
         Assert.All(Pages.FencesIn("mermaid"), fence => Assert.Equal("", Fault(fence.Text, [.. WordsOf(fence.Text)])));
 
-    // Empty: a picture with an arrow for each that is written, and with each word.
+    // Returns an empty string if the picture has every arrow and every word of the source.
     private static string Fault(string text, IReadOnlyCollection<string> words)
     {
         XElement picture;
@@ -38,7 +38,7 @@ public sealed partial class DrawnDiagramsTests
         return absent.Count > 0 ? $"without {string.Join(", ", absent)}" : "";
     }
 
-    // A box that has a label shows that instead of its name.
+    // A labelled box shows its label instead of its name.
     private static IEnumerable<string> WordsOf(string text)
     {
         var lines = Notation().Replace(text[text.IndexOf('\n', StringComparison.Ordinal)..], "");
@@ -46,7 +46,7 @@ public sealed partial class DrawnDiagramsTests
         return Word().Matches(lines).Select(word => word.Value).Where(word => !named.Contains(word));
     }
 
-    // In a sequence diagram, only what follows this is drawn as text.
+    // Sequence diagram syntax. Only the text after it is drawn.
     [GeneratedRegex(@"participant \w+ as|\w+->>\w+:|Note over \w+:", RegexOptions.None, PatienceMilliseconds)]
     private static partial Regex Notation();
 

@@ -1,9 +1,9 @@
 namespace CretoAkka.Repository.Tests.Documents;
 
-/// <summary>A file of the repository that is made from others.</summary>
+/// <summary>A checked-in file that is generated from other files.</summary>
 internal static class GeneratedFile
 {
-    /// <summary>Fails if the file has another text, and leaves the right text in the temporary folder.</summary>
+    /// <summary>Fails if the file is out of date, and writes the expected text to the temporary folder.</summary>
     public static void Expect(string path, string expected)
     {
         expected = expected.ReplaceLineEndings("\n");

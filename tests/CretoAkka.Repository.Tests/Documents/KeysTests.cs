@@ -3,12 +3,12 @@ using CretoAkka.Configuration;
 
 namespace CretoAkka.Repository.Tests.Documents;
 
-/// <summary>What the documents say of settings, against <c>reference.conf</c>.</summary>
+/// <summary>Checks the settings that the documents mention against <c>reference.conf</c>.</summary>
 public sealed partial class KeysTests
 {
     private const int PatienceMilliseconds = 10_000;
 
-    // As a reader writes it: below creto.circuit-breaker, or below creto.
+    // A key may be written in full, or relative to creto or creto.circuit-breaker.
     private static readonly string[] Roots = ["creto.", "creto.circuit-breaker.", ""];
 
     private static readonly Dictionary<string, string> Reference = CretoConfiguration.Reference

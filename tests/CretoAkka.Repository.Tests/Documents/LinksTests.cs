@@ -47,7 +47,7 @@ public sealed partial class LinksTests
         Link().Matches(markdown).Select(link => link.Groups["target"].Value)
             .Where(target => !target.StartsWith("http", StringComparison.Ordinal));
 
-    // As the common renderers make them: lower case, words by hyphens, no other marks.
+    // Builds anchors as common renderers do: lower case, hyphens for spaces, and most punctuation removed.
     private static IEnumerable<string> Anchors(string markdown) =>
         Heading().Matches(markdown).Select(heading => string.Concat(
             heading.Groups["title"].Value.ToLowerInvariant().Replace(' ', '-')

@@ -5,7 +5,7 @@ using CretoAkka.Replicas.Processes;
 
 namespace CretoAkka.Repository.Tests.Documents;
 
-/// <summary>A line that a reader is to paste into a shell in the root of the repository.</summary>
+/// <summary>A command line from the manual, which the reader runs in the root of the repository.</summary>
 internal sealed class ShellLine(string line, bool isOfTutorial = false)
 {
     private static readonly string[] RunOptions = ["-c", "Release", "--project"];
@@ -13,11 +13,11 @@ internal sealed class ShellLine(string line, bool isOfTutorial = false)
     private static readonly string[] FormatWords = ["--diagnostics", "RS0016", "--no-restore"];
     private static readonly string[] Others = ["printf", "cd", "git"];
 
-    /// <summary>Why it would not work, as sentences.</summary>
+    /// <summary>Returns the reasons why the command would fail.</summary>
     public IEnumerable<string> Faults() => Words(line.Split(" #")[0], '|').SelectMany(command =>
         Words(command, ' ').Where(word => word.Length > 0).ToArray() switch
         {
-            // A test of the packages runs these beside a clone; the last two in a project that the template made.
+            // A package test runs these next to a clone, the last two in a project created from the template.
             ["dotnet", "pack" or "new" or "add", ..] or ["dotnet", "tool", "install", ..] => [],
             ["dotnet", "nuget", "add", "source", .., "--configfile", "nuget.config"] => [],
             ["dotnet", "run"] or ["dotnet", "run", "node-2.conf"] => [],
@@ -60,7 +60,8 @@ internal sealed class ShellLine(string line, bool isOfTutorial = false)
             yield return fault;
     }
 
-    // The node's own parser; other programs name the words that they know, or the whole line, in their sources.
+    // The node's arguments go through its own parser. For other programs, the words or the whole line must appear in
+    // the sources.
     private static IEnumerable<string> Arguments(string project, string[] arguments)
     {
         if (project == "src/CretoAkka.Node")
@@ -131,7 +132,7 @@ internal sealed class ShellLine(string line, bool isOfTutorial = false)
     private static bool IsProject(string path) =>
         path.Length > 0 && WorkingCopy.Has($"{path}/{Path.GetFileName(path)}.csproj");
 
-    // What stands in single quotes is one word.
+    // Text in single quotes is not split.
     private static IEnumerable<string> Words(string text, char between)
     {
         var quoted = text.Split('\'');

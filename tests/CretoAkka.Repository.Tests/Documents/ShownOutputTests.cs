@@ -20,7 +20,7 @@ public sealed class ShownOutputTests
         Assert.Equal(0, status);
     }
 
-    // The program lies beside this assembly, and so finds the same dependencies.
+    // The program is saved next to this assembly, so that it finds the same dependencies.
     private static ChildProcess Start(Snippet snippet)
     {
         var program = Path.Combine(AppContext.BaseDirectory, "ShownProgram.exe");

@@ -9,7 +9,7 @@ namespace CretoAkka.Repository.Tests.Documents;
 /// <summary>An example in C#, compiled as a reader would: against the real assemblies, with implicit usings.</summary>
 internal sealed class Snippet
 {
-    // What an example may take for granted: what its reader has already.
+    // Usings and declarations that an example may assume the reader already has.
     private const string ReadersOwn = """
         global using System;
         global using System.Collections.Generic;
@@ -39,7 +39,7 @@ internal sealed class Snippet
         internal sealed class WrongViewException : Exception;
         """;
 
-    // A name that is not used is no fault of an example, nor is a value that is shown to exist.
+    // Diagnostics that are harmless in an example, such as unused functions, variables and usings.
     private static readonly string[] Allowed = ["CS8321", "CS0219", "CS8019", "CS1701", "CS1702"];
 
     private static readonly ImmutableArray<MetadataReference> References =
@@ -78,7 +78,7 @@ internal sealed class Snippet
         return new(fence.Text, fence.ToString(), replica?.Text ?? "");
     }
 
-    /// <summary>What the compiler says against it.</summary>
+    /// <summary>Returns the compiler's errors and warnings, except the allowed ones.</summary>
     public IEnumerable<string> Faults() =>
         from diagnostic in _compilation.GetDiagnostics()
         where diagnostic.Severity >= DiagnosticSeverity.Warning
@@ -88,7 +88,7 @@ internal sealed class Snippet
     /// <summary>Writes the compiled example to a file.</summary>
     public void Save(string path) => Assert.True(_compilation.Emit(path).Success);
 
-    /// <summary>The tests in it: each runs on an object of its own.</summary>
+    /// <summary>Returns the example's tests. Each runs on a new instance of its class.</summary>
     public IEnumerable<(string Name, Action Run)> Tests()
     {
         using var image = new MemoryStream();

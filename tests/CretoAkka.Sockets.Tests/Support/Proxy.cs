@@ -16,7 +16,7 @@ internal sealed class Proxy : IDisposable
 
     public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
 
-    /// <summary>The most bytes that are passed on at once.</summary>
+    /// <summary>The maximum number of bytes forwarded in one write.</summary>
     public int ChunkSize { get; init; } = 64 << 10;
 
     /// <summary>Starts to forward connections, and returns the address to dial.</summary>

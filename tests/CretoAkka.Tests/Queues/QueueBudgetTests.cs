@@ -3,7 +3,7 @@ using CretoAkka.Queues;
 
 namespace CretoAkka.Tests.Queues;
 
-/// <summary>How many empty messages fit. The automatic total depends on the machine.</summary>
+/// <summary>Counts the empty messages that fit into a queue. The automatic total depends on the machine.</summary>
 [Trait("Decision", "D15")]
 public sealed class QueueBudgetTests
 {

@@ -7,7 +7,7 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Quorums;
 
-/// <summary>Real gates around one budget, without actors.</summary>
+/// <summary>Real gates that share one budget, without actors.</summary>
 [Trait("Decision", "D13")]
 public class BudgetConcurrencyTests
 {
@@ -91,7 +91,7 @@ public class BudgetConcurrencyTests
             Interlocked.CompareExchange(ref most, seen, before);
     }
 
-    // A circuit holds a slot exactly if it is not closed.
+    // A circuit holds a slot if and only if it is not closed.
     private void AssertBooks() => Assert.Equal(
         _gates.Where(g => g.Value.Circuit.State != CircuitState.Closed).Select(g => g.Key).Order(),
         _budget.Now.Holders.Select(h => h.Peer).Order());

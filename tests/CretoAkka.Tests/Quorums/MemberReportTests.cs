@@ -7,7 +7,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Quorums;
 
-/// <summary>Four members, of which one may lie. So two others must report b before a asks b earlier.</summary>
+/// <summary>Four members, one of which may be Byzantine. Node a pings b early only if two others report b.</summary>
 [Trait("Decision", "D24")]
 public sealed class MemberReportTests : FourMembersTest
 {
@@ -109,7 +109,7 @@ public sealed class MemberReportTests : FourMembersTest
         Network.PassUntil(() => !Others().Any(IsClosed), Ms(6000));
         Network.Pass(Ms(500));
         Cut(false);
-        Network.Wire("b", "a").Loses = static message => message is IInbound; // So a does not hear b itself.
+        Network.Wire("b", "a").Loses = static message => message is IInbound; // Node a must not hear from b directly.
         foreach (var other in (string[])["c", "d"])
         {
             var left = lost;
@@ -175,7 +175,7 @@ public sealed class MemberReportTests : FourMembersTest
     {
         StartMembers();
         var a = Network.Nodes["a"].Circuits;
-        a.SetPrimary("a", 1); // From now on a looks each second.
+        a.SetPrimary("a", 1); // From now on, node a checks every second.
         a.SetMembership(2, ["a", "c", "d"]);
         Network.Nodes["b"].IsPaused = true;
         Network.PassUntil(() => !IsClosed("a"), Ms(6000));
@@ -202,7 +202,7 @@ public sealed class MemberReportTests : FourMembersTest
         Assert.Equal(0, Network.Nodes["a"].Circuits.GetMessages("c").Anomalies[SessionAnomaly.WrongNonce]);
     }
 
-    // All sessions are checked rarely, so that what a sends b within seconds is due to reports.
+    // Keep-alives are rare here, so any traffic from a to b in the next seconds is caused by reports.
     private void BeIdle()
     {
         StartMembers(session: static s => s with { KeepAlive = Rarely });
@@ -237,7 +237,7 @@ public sealed class MemberReportTests : FourMembersTest
         return [.. pings.Values.Select(at => (at - back).TotalMilliseconds).Order()];
     }
 
-    // Loses everything between b and the others, or nothing any more.
+    // Drops all traffic between b and the others, or restores it.
     private new void Cut(bool cut)
     {
         foreach (var other in Others())

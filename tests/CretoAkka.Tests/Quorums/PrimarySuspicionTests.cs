@@ -8,7 +8,7 @@ using static CretoAkka.Quorums.QuorumProtocol;
 namespace CretoAkka.Tests.Quorums;
 
 /// <summary>
-/// Four members, of which one may lie. Node a leads view 1. Each of the others needs the reports of the other two.
+/// Four members, one of which may be Byzantine. Node a leads view 1. Each backup needs the reports of the other two.
 /// </summary>
 [Trait("Decision", "D23")]
 public sealed class PrimarySuspicionTests : FourMembersTest
@@ -172,7 +172,7 @@ public sealed class PrimarySuspicionTests : FourMembersTest
 
         foreach (var (author, other) in new[] { ("c", "d"), ("d", "c") })
         {
-            Assert.False(IsSuspectedBy("b")); // Two of four are no quorum.
+            Assert.False(IsSuspectedBy("b")); // Two of four are not a quorum.
             TellUnproven(author, session == "unknown" ? 1 : NonceOf(session == "its own" ? author : other));
         }
 

@@ -60,7 +60,7 @@ public sealed class ReachTests : VirtualNetworkTest
 
         Assert.Equal(CommandReply.BudgetSpent, circuits.ForceOpen(B));
         Assert.Equal(CircuitState.Closed, circuits.GetState(B));
-        Assert.Equal(CircuitState.Open, circuits.GetState("d")); // The dead peer does not give way.
+        Assert.Equal(CircuitState.Open, circuits.GetState("d")); // The dead peer keeps its budget slot.
 
         Assert.Equal(CommandReply.Done, circuits.ForceOpen(B, overrideBudget: true));
         Assert.Equal((Int128)2, circuits.GetQuorum().Reached);
@@ -101,7 +101,7 @@ public sealed class ReachTests : VirtualNetworkTest
 
     private int _systems;
 
-    // Peers that take calls only: they are reached while their circuits are closed.
+    // Adds call-only peers, which count as reachable while their circuits are closed.
     private PeerCircuits Calls()
     {
         var node = Network.Start($"node-{++_systems}", TestSettings.Of(Peer));

@@ -50,7 +50,7 @@ public sealed class ReconsiderTests
         Isolate();
         _gates[0].ReportFailure(null);
         End();
-        Isolate(); // The supervisor has not handled the end of the first yet.
+        Isolate(); // The supervisor has not yet handled the end of the first isolation.
         if (hasEnded)
             End();
 

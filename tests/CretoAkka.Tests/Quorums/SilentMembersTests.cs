@@ -5,7 +5,7 @@ using CretoAkka.Tests.Gates;
 
 namespace CretoAkka.Tests.Quorums;
 
-/// <summary>What the silence of n1, n2 and n3 says about this node, without actors.</summary>
+/// <summary>Whether this node considers itself isolated when n1, n2 and n3 fall silent. Uses no actors.</summary>
 [Trait("Decision", "D13")]
 public class SilentMembersTests
 {

@@ -7,7 +7,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Quorums;
 
-/// <summary>Names that nobody declared cost a bounded amount, whoever makes them up.</summary>
+/// <summary>Undeclared peer names use bounded resources, wherever the names come from.</summary>
 [Trait("Decision", "D19")]
 [Collection("alone")] // Measures the memory of the process.
 [Trait("Category", "Long")]
@@ -16,7 +16,7 @@ public class UnknownNamesSpec : CircuitTestKit
     private const int Names = 100_000;
     private const int Most = 50;
 
-    // Fifty peers with their actors take less than a tenth of it; a hundred thousand names alone would take more.
+    // Fifty peers with their actors need less than a tenth of this limit. The 100,000 names alone would exceed it.
     private const long MostBytes = 4 << 20;
 
     public UnknownNamesSpec() : base(maxPeers: Most)
@@ -35,7 +35,7 @@ public class UnknownNamesSpec : CircuitTestKit
         Circuits.ExportTo(series);
         if (isDeclared)
             Circuits.SetMembership(1, ["test", "node-2"]);
-        Tell(isInbound, "warm", 1_000); // What is made on first use, and the mailboxes' segments, are no growth.
+        Tell(isInbound, "warm", 1_000); // Warm up, so lazy objects and mailbox segments do not count as growth.
         var peers = isDeclared ? 1 : Most;
         await ReplacedActorsStop();
         var (actors, before) = (Actors(), GC.GetTotalMemory(forceFullCollection: true));
@@ -81,7 +81,7 @@ public class UnknownNamesSpec : CircuitTestKit
 
         public void Observe(TimeSpan latency, LatencyStatus status)
         {
-            // Nobody is called here.
+            // This test makes no calls.
         }
 
         public void Remove(PeerId peer) => Interlocked.Decrement(ref _count);

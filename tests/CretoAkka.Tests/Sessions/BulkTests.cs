@@ -7,7 +7,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>Transfers: they go when nothing else waits, and cost votes nothing.</summary>
+/// <summary>Bulk messages are sent when nothing else is waiting, and do not delay votes.</summary>
 [Trait("Decision", "D15")]
 public sealed class BulkTests : VirtualNetworkTest
 {
@@ -71,7 +71,7 @@ public sealed class BulkTests : VirtualNetworkTest
         Assert.Equal((3L, 0), (messages.Bulk.Ledger.Exhausted, messages.Bulk.InFlight));
         Assert.Equal(votes, messages.Normal.Ledger.Delivered);
         Assert.Equal(Enumerable.Range(0, votes), b.Received.Messages.Cast<int>());
-        Assert.Equal(12, a.Circuits.Find(B)!.Circuit.FailureRuns.Bulk); // Each is sent once and three times again.
+        Assert.Equal(12, a.Circuits.Find(B)!.Circuit.FailureRuns.Bulk); // Each is sent once and retried three times.
     }
 
     [Fact]

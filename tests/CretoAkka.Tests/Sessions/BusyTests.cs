@@ -5,14 +5,14 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>Who sends too much is told, and never held up.</summary>
+/// <summary>A sender that sends too much is notified, but never blocked.</summary>
 [Trait("Decision", "D15")]
 public sealed class BusyTests : VirtualNetworkTest
 {
     [Fact]
     public void Above_the_high_mark_senders_are_told_once_and_again_when_half_has_left()
     {
-        var (a, b) = Joined(); // of 1000 messages
+        var (a, b) = Joined(); // The queue holds 1,000 messages.
         Quarantine(a, B);
         Send(a, 750);
         Assert.False(a.Circuits.GetMessages(B).IsBusy);

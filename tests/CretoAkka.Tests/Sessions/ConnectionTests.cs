@@ -10,7 +10,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>Two nodes without Akka.Remote, whose sessions use connections of the test.</summary>
+/// <summary>Two nodes without Akka.Remote, whose sessions run over in-memory connections.</summary>
 public sealed class ConnectionTests : IDisposable
 {
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(50);
@@ -252,7 +252,7 @@ public sealed class ConnectionTests : IDisposable
         Assert.Equal([0, 1], _b.Received);
     }
 
-    // Without an authenticator a changed bit can give another valid frame, so what arrives is not checked.
+    // Without an authenticator, a flipped bit can give another valid frame, so the received messages are not checked.
     [Fact]
     public void A_frame_with_any_bit_changed_is_refused_or_read_but_throws_nothing()
     {
@@ -267,7 +267,7 @@ public sealed class ConnectionTests : IDisposable
             return !_b.Circuits.Receive("a", damaged);
         });
 
-        Assert.InRange(refused, 8, 8 * frame.Length - 1); // Each bit of the sender's name is among them.
+        Assert.InRange(refused, 8, 8 * frame.Length - 1); // Any flipped bit in the sender's name is refused.
     }
 
     [Fact]
@@ -358,7 +358,7 @@ public sealed class ConnectionTests : IDisposable
         public Replica(ConcurrentQueue<int> received) => Receive<Vote>(vote => received.Enqueue(vote.Number));
     }
 
-    /// <summary>One direction of a connection: what is sent arrives at once, unless it is cut.</summary>
+    /// <summary>One direction of a connection. Frames arrive at once, unless the cable is cut.</summary>
     private sealed class Cable(PeerCircuits to, PeerId from) : IPeerConnection
     {
         public bool IsCut { get; set; }

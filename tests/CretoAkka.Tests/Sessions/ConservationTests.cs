@@ -6,7 +6,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>Every accepted message ends once, whatever happens to its circuit.</summary>
+/// <summary>Every accepted message has exactly one outcome, whatever happens to its circuit.</summary>
 [Trait("Decision", "D15")]
 public sealed class ConservationTests : VirtualNetworkTest
 {
@@ -75,7 +75,7 @@ public sealed class ConservationTests : VirtualNetworkTest
         Network.Settle();
 
         Assert.Equal(1, a.Circuits.GetMessages("c").Queued);
-        Assert.Equal((100_000 / 1128) - 1, a.Circuits.GetMessages(B).Queued); // Each counts 128 bytes more.
+        Assert.Equal((100_000 / 1128) - 1, a.Circuits.GetMessages(B).Queued); // Each has 128 bytes of overhead.
         Assert.True(Sums(a, l => l.Balances && l.Overflowed > 90));
     }
 

@@ -7,7 +7,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>How soon a peer that does not answer is cut off, and which ones are not.</summary>
+/// <summary>How soon an unresponsive peer is cut off, and which peers must not be cut off.</summary>
 [Trait("Decision", "D18")]
 public sealed class DetectionTests : VirtualNetworkTest
 {
@@ -96,7 +96,7 @@ public sealed class DetectionTests : VirtualNetworkTest
 
     [Theory]
     [InlineData(true, 1)]
-    [InlineData(false, 2)] // a marker is among them: those before it and those after it are judged apart
+    [InlineData(false, 2)] // A marker splits the messages into two groups, which are judged separately.
     public void A_thousand_messages_lost_in_one_step_are_one_failure_and_all_arrive_in_the_end(
         bool isBusy, int most)
     {
@@ -131,7 +131,7 @@ public sealed class DetectionTests : VirtualNetworkTest
         Network.Wire("a", "b").Loses = static m => m is Frame { Marker: 0 };
         for (var i = 0; i < 100; i++)
         {
-            // What is told alone has a frame to itself; the hundred go between two markers.
+            // Each message gets its own frame, and all 100 are sent between two markers.
             a.Circuits.Send(B, i);
             Network.Settle();
             if (i == lost - 1)
@@ -166,7 +166,7 @@ public sealed class DetectionTests : VirtualNetworkTest
         Assert.Equal(2, a.Circuits.GetStats(B).ConsecutiveFailures);
 
         Network.Freeze("b");
-        Network.PassUntil(() => a.Circuits.GetStats(B).Failures == 4, Ms(4000)); // two of each
+        Network.PassUntil(() => a.Circuits.GetStats(B).Failures == 4, Ms(4000)); // Two call and two session failures.
         Assert.Equal(CircuitState.Closed, a.Circuits.GetState(B));
         a.Circuits.RecordFailure(B);
         Assert.Equal(CircuitState.Open, a.Circuits.GetState(B));

@@ -6,7 +6,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Tests.Sessions;
 
 /// <summary>
-/// Between nodes of wire version 3, a large message travels in fragments, and is one message to both sides.
+/// In wire version 3, a large message is sent in fragments, but both sides see a single message.
 /// </summary>
 [Trait("Decision", "D18")]
 public sealed class FragmentTests : VirtualNetworkTest

@@ -8,8 +8,8 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Tests.Sessions;
 
 /// <summary>
-/// A sender whose window is full waits for the way there and back, and not for a receiver's delay: here the way takes
-/// no time, so all of it happens in one step of the network.
+/// A sender with a full window waits for one round trip, and not for a delayed acknowledgement. The latency here is
+/// zero, so the whole transfer takes one step of the network.
 /// </summary>
 [Trait("Decision", "D18")]
 public sealed class FullWindowTests : VirtualNetworkTest
@@ -17,14 +17,14 @@ public sealed class FullWindowTests : VirtualNetworkTest
     private const int Window = 128 * 1024;
 
     private static readonly TimeSpan Step = Ms(10);
-    private static readonly TimeSpan Delay = Ms(50); // of the last acknowledgement, which nobody waits for
+    private static readonly TimeSpan Delay = Ms(50); // The delay of the last acknowledgement, which blocks nothing.
 
     [Theory]
     [InlineData(1_000, 2048, Window)]
     [InlineData(5_000, 2048, Window)]
     [InlineData(20_000, 2048, Window)]
-    [InlineData(100, 2048, 1024)] // a window that is smaller than a frame
-    [InlineData(100, 20, Window)] // or has fewer messages
+    [InlineData(100, 2048, 1024)] // The window holds fewer bytes than a frame.
+    [InlineData(100, 20, Window)] // The window holds fewer messages than a frame.
     public void Many_windows_of_messages_of_any_size_wait_for_no_delay_but_the_last(int size, int messages, int bytes)
     {
         var (a, b) = AtOnce(With(s => s with { WindowMessages = messages, WindowBytes = bytes }));
@@ -55,12 +55,12 @@ public sealed class FullWindowTests : VirtualNetworkTest
     public void With_processed_acknowledgements_a_full_window_waits_only_for_the_target()
     {
         const int Count = 40;
-        const int PerStep = 4; // of the six that its window takes two may wait for the delay
+        const int PerStep = 4; // The window holds six messages, of which two may wait for a delayed ack.
         var (a, b) = AtOnce(With(s => s with { AcknowledgeProcessed = true }));
         for (var i = 0; i < Count; i++)
             a.Circuits.Send(B, new byte[20_000]);
 
-        // In each step its target is done with what has come.
+        // In each step, the target confirms all messages that have arrived.
         var done = 0;
         Network.PassUntil(
             () => a.Circuits.GetMessages(B).Ledger.Delivered == Count,

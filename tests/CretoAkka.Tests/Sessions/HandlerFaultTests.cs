@@ -7,7 +7,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>What is thrown inside a circuit leaves its state, its timers and its queue as they were.</summary>
+/// <summary>An exception inside a circuit leaves its state, timers and queue unchanged.</summary>
 [Trait("Decision", "D15")]
 public sealed class HandlerFaultTests : VirtualNetworkTest
 {
@@ -92,7 +92,7 @@ public sealed class HandlerFaultTests : VirtualNetworkTest
     public void A_metrics_system_that_throws_changes_nothing_but_what_it_counts()
     {
         var (a, b) = Joined();
-        a.Circuits.ExportTo(new Failing(1)); // takes one peer, and then throws
+        a.Circuits.ExportTo(new Failing(1)); // Accepts one peer, and then throws.
         b.Circuits.AddPeer(A, VirtualNode.AddressOf("a"));
         a.Circuits.Send(B, 1);
         Network.Start("c", TestSettings.Of(Peer)).Circuits.AddPeer(A, VirtualNode.AddressOf("a")); // a hears of c

@@ -8,7 +8,10 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>What Akka.Remote, or anybody else, says of a peer brings a ping forward. Only the end of the connection opens a circuit.</summary>
+/// <summary>
+/// A hint about a peer, from Akka.Remote or elsewhere, triggers an early ping. Only a lost connection opens the
+/// circuit.
+/// </summary>
 [Trait("Decision", "D18")]
 public sealed class HintTests : VirtualNetworkTest
 {

@@ -45,7 +45,7 @@ public sealed class IncarnationTests : VirtualNetworkTest
             a.Circuits.Send(B, i);
         Network.Pass(Ms(100)); // the first process has answered
         var after = Network.Start("b", Of());
-        Network.Pass(Ms(3000)); // the second is asked by the same nonce, before the answer of the first comes
+        Network.Pass(Ms(3000)); // The second process gets the same nonce before the first one's answer arrives.
         Network.Wire("b", "a").Delay = static _ => Ms(5);
         Network.Pass(Ms(3000));
 
@@ -138,7 +138,7 @@ public sealed class IncarnationTests : VirtualNetworkTest
         Assert.Equal(1, a.Circuits.GetStats(B).Failures);
         Assert.NotEqual(nonce, Network.LogOf<Hello>("a")[^1].What.Nonce);
         Assert.Equal(1, a.Circuits.GetMessages(B).Ledger.Delivered);
-        Assert.Equal([1, 1], b.Received.Messages); // it was taken by the session before, of which nothing is believed
+        Assert.Equal([1, 1], b.Received.Messages); // The first copy came through the old session, which is not trusted.
     }
 
     [Fact]

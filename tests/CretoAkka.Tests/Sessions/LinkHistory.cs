@@ -3,13 +3,13 @@ using CsCheck;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>One thing that happens to two nodes which send to each other.</summary>
+/// <summary>One step in the history of two nodes that send to each other.</summary>
 internal sealed record Move(string What, string Node, int Much)
 {
     public override string ToString() => $"{What} {Node} {Much}";
 }
 
-/// <summary>Random histories, and how they are played.</summary>
+/// <summary>Generates and plays random histories.</summary>
 internal static class LinkHistory
 {
     public const string Lane = "slot";
@@ -39,15 +39,15 @@ internal static class LinkHistory
         (2, Of("heal", 0, 0)),
         (1, Of("restart", 0, 0)));
 
-    /// <summary>Wires keep order and lose nothing; nobody restarts.</summary>
+    /// <summary>Histories without reordering, loss or restarts.</summary>
     public static readonly Gen<Move[]> InOrder = Calm.Array[1, 12];
 
-    /// <summary>Everything.</summary>
+    /// <summary>Histories with every kind of move, including faults.</summary>
     public static readonly Gen<Move[]> Everything = Rough.Array[1, 14];
 
     public static string Print(Move[] history) => string.Join("; ", (object[])history);
 
-    /// <summary>Plays a history, heals everything, and lets the nodes come to rest.</summary>
+    /// <summary>Plays a history, heals all faults, and waits until the nodes are idle.</summary>
     public static void Play(this LinkLedger ledger, Move[] history, int seed)
     {
         var random = new Random(seed);
@@ -107,7 +107,7 @@ internal static class LinkHistory
     private static Gen<Move> Of(string what, int least, int most) =>
         Gen.Select(Nodes, Gen.Int[least, most], (node, much) => new Move(what, node, much));
 
-    // Of seven keys, each again and again.
+    // Seven keys, used in rotation.
     private static MessageTraits Vote(int number) =>
         new() { SupersedeKey = $"key-{number % 7}", Version = number, Lane = Lane, Instance = number };
 

@@ -5,7 +5,7 @@ using CretoAkka.Core.Queues;
 namespace CretoAkka.Tests.Sessions;
 
 /// <summary>
-/// Two nodes, and a book beside them of what was sent and received that knows nothing of sessions: lists, and no more.
+/// Two nodes and their reference model: plain lists of sent and received messages, with no knowledge of sessions.
 /// </summary>
 internal sealed class LinkLedger : IDisposable
 {
@@ -40,10 +40,10 @@ internal sealed class LinkLedger : IDisposable
         }
     }
 
-    /// <summary>A node leaves behind most of what was sent so far in its lane.</summary>
+    /// <summary>Advances a node's watermark past most of the messages sent so far.</summary>
     public void Advance(string node) => this[node].Circuits.AdvanceWatermark(LinkHistory.Lane, _last - 10);
 
-    /// <summary>At any moment: what a node accepted is what it was given, and is all somewhere.</summary>
+    /// <summary>Checks that each node has accepted, and accounts for, all its messages. Holds at any time.</summary>
     public void CheckSums()
     {
         foreach (var (from, node, sent) in _senders.Where(s => !s.Node.IsDead))
@@ -59,12 +59,12 @@ internal sealed class LinkLedger : IDisposable
         }
     }
 
-    /// <summary>Whether nothing is on its way, and nobody is cut off.</summary>
+    /// <summary>Whether no message is pending and all circuits are closed.</summary>
     public bool IsAtRest() => _senders.Where(s => !s.Node.IsDead).All(s =>
         s.Node.Circuits.GetMessages(LinkHistory.Other(s.From)).Ledger.Pending == 0
         && s.Node.Circuits.GetState(LinkHistory.Other(s.From)) == CircuitState.Closed);
 
-    /// <summary>Each process was handed what was sent to it, each message at most once.</summary>
+    /// <summary>Checks that each process received only messages sent to it, each at most once.</summary>
     public void CheckReceived()
     {
         CheckSums();
@@ -83,7 +83,7 @@ internal sealed class LinkLedger : IDisposable
         Assert.All(_receivers, r => Assert.Empty(r.Node.Errors));
     }
 
-    /// <summary>Every process was handed everything that was sent to it, in order.</summary>
+    /// <summary>Checks that every node received all messages sent to it, in order.</summary>
     public void CheckOrder()
     {
         foreach (var (from, _, sent) in _senders)

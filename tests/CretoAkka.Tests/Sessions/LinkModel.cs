@@ -5,7 +5,7 @@ using CsCheck;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>Two links under random histories, against a book that only counts.</summary>
+/// <summary>Compares two links with a reference model, under random histories.</summary>
 [Trait("Decision", "D15")]
 public class LinkModel
 {

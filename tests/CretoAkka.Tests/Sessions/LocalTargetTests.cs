@@ -8,7 +8,7 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>Messages to an actor of the same node: what is not held up goes straight to it.</summary>
+/// <summary>Messages to an actor on the same node, which are delivered directly unless they must be queued.</summary>
 public sealed class LocalTargetTests : CircuitTestKit
 {
     private const int Times = 500;

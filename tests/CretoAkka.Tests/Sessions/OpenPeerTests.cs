@@ -5,7 +5,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>What passes between a node and a peer that it has cut off, and how the peer comes back.</summary>
+/// <summary>Traffic to and from a peer whose circuit is open, and the peer's recovery.</summary>
 public sealed class OpenPeerTests : VirtualNetworkTest
 {
     [Fact]
@@ -38,7 +38,7 @@ public sealed class OpenPeerTests : VirtualNetworkTest
         CutUntilOpen(a);
         Network.Pass(Ms(2500));
         Assert.Empty(Network.LogOf<CircuitHalfOpened>("a"));
-        Assert.Equal(3, a.Circuits.GetStats(B).Failures); // unanswered pings are none
+        Assert.Equal(3, a.Circuits.GetStats(B).Failures); // Unanswered pings do not count as failures.
 
         Cut(false);
         Network.Pass(Ms(600));
@@ -108,7 +108,7 @@ public sealed class OpenPeerTests : VirtualNetworkTest
     public void Recovery_is_announced_before_the_backlog_is_drained_at_its_rate_in_order()
     {
         var (a, b) = Joined();
-        Quarantine(a, B); // So that nothing of it trickles.
+        Quarantine(a, B); // Quarantine also stops rate-limited sending.
         for (var i = 0; i < 600; i++)
             a.Circuits.Send(B, i);
         a.Circuits.ReleaseQuarantine(B);
@@ -120,7 +120,7 @@ public sealed class OpenPeerTests : VirtualNetworkTest
         var log = Network.Log.Select(l => l.What).ToList();
         var probes = frames.Count(f => log.IndexOf(f.What) < log.FindIndex(m => m is PeerRecovered));
         Assert.InRange(probes, 1, 2);
-        // 1,000 a second, and as many as share a frame at once.
+        // The rate is 1,000 messages a second, in bursts of one frame.
         var left = 600 - frames.Take(probes).Sum(f => f.What.Payloads.Length);
         Assert.InRange(frames[^1].At - recovered, Ms(left - 64), Ms(left + 100));
         for (var at = recovered; at < frames[^1].At; at += Ms(100))

@@ -3,7 +3,7 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>What was told before a node stops arrives, over real Akka.Remote on loopback.</summary>
+/// <summary>Messages sent before a node stops still arrive, over real Akka.Remote on loopback.</summary>
 [Trait("Category", "Long")]
 public sealed class OrderlyEndTests : RemoteNetworkTest
 {

@@ -4,7 +4,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>A process that stood still itself.</summary>
+/// <summary>Failure detection after this node's own process was paused.</summary>
 [Trait("Decision", "D20")]
 public sealed class OwnPauseTests : VirtualNetworkTest
 {
@@ -22,7 +22,7 @@ public sealed class OwnPauseTests : VirtualNetworkTest
         Network.Pass(TimeSpan.FromSeconds(5), () => a.Circuits.Send(B, 1));
 
         Assert.Equal((CircuitState.Closed, 0L), (a.Circuits.GetState(B), a.Circuits.GetStats(B).Failures));
-        Assert.Equal(CircuitState.Closed, b.Circuits.GetState(A)); // it found us silent, and took us in again
+        Assert.Equal(CircuitState.Closed, b.Circuits.GetState(A)); // Node b saw the silence, and has readmitted node a.
     }
 
     [Fact]

@@ -8,7 +8,9 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>A serializer may keep the array it reads, so it gets one that nobody else has; and no copy for nothing.</summary>
+/// <summary>
+/// A serializer may keep the array that it reads, so it gets an unshared array, without needless copies.
+/// </summary>
 [Trait("Decision", "D18")]
 public sealed class PayloadArrayTests : IDisposable
 {

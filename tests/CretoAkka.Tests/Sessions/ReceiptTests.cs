@@ -7,7 +7,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>What a sender that asks is told of its message.</summary>
+/// <summary>The receipts that a sender can request for its messages.</summary>
 [Trait("Decision", "D15")]
 public sealed class ReceiptTests : VirtualNetworkTest
 {

@@ -107,7 +107,7 @@ public sealed class RecordTests : VirtualNetworkTest
         a.Circuits.RegisterMessage<Vote>();
         b.Circuits.RegisterMessage<Vote>();
 
-        a.Circuits.Send(B, new Vote(0, 1)); // Before it is known which version the peer speaks.
+        a.Circuits.Send(B, new Vote(0, 1)); // The peer's wire version is not known yet.
         a.Circuits.Send(B, "known");
         Network.Pass(Ms(500));
         var receipts = new RecordingRef(a.System);
@@ -123,7 +123,7 @@ public sealed class RecordTests : VirtualNetworkTest
         Assert.Equal((2L, 1L, 1L, 0L), (ledger.Accepted, ledger.Exhausted, ledger.Delivered, ledger.Pending));
     }
 
-    // What goes to the peer and comes back is changed to what a node of the first version would understand, and say.
+    // Rewrites the traffic in both directions, so that the peer behaves like a node of wire version 1.
     private void LetSpeakVersion1(PeerId from, PeerId to)
     {
         Network.Wire(from.Value, to.Value).Carries = static message => message switch

@@ -4,7 +4,7 @@ using CretoAkka.Tests.Support.Virtual;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>What was wrong with a peer once is not held against it later, nor does it hide what is wrong now.</summary>
+/// <summary>A peer's past faults neither count against it later nor hide new faults.</summary>
 public sealed class RecoveredPeerTests : VirtualNetworkTest
 {
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
@@ -89,7 +89,7 @@ public sealed class RecoveredPeerTests : VirtualNetworkTest
         Assert.Equal(CircuitState.Open, _a.Circuits.GetState(B));
     }
 
-    // The answers of the time before come one after the other then, as from a process that catches up.
+    // After the hold, the delayed answers arrive one by one, as from a process that is catching up.
     private void HoldAnswersFor(TimeSpan length)
     {
         var end = Network.Now + length;

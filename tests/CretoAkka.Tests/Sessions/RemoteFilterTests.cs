@@ -7,7 +7,7 @@ using Google.Protobuf;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>What other nodes may tell whom, where <see cref="RemoteFilter"/> is in force, over real Akka.Remote.</summary>
+/// <summary>The messages that <see cref="RemoteFilter"/> admits and refuses, over real Akka.Remote.</summary>
 [Trait("Decision", "D18")]
 [Trait("Category", "Long")]
 public class RemoteFilterTests : RemoteNetworkTest
@@ -68,7 +68,7 @@ public class RemoteFilterTests : RemoteNetworkTest
         Assert.Contains("/user/other", rules.WhyRefused(Message(Field(1, other), Field(2, Payload(17)))), Is);
         Assert.Contains("serializer 16 ", rules.WhyRefused(Message(Field(1, temp), Field(2, Payload(16)))), Is);
         Assert.Contains("serializer -5 ", rules.WhyRefused(Message(Field(1, temp), Field(2, Payload(-5)))), Is);
-        // Akka would join the two fields, and the last one wins.
+        // Akka would merge the two fields, and the last value would win.
         Assert.NotNull(rules.WhyRefused(Message(Field(1, temp), Field(1, other), Field(2, Payload(17)))));
         Assert.NotNull(rules.WhyRefused(Message(Field(1, temp), Field(2, [.. Payload(17), .. Payload(16)]))));
         // Akka reads 32 bits of a field's number.

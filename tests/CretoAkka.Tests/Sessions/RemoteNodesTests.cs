@@ -6,7 +6,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>What other nodes may tell, and what Akka.Remote says of them, over real Akka.Remote.</summary>
+/// <summary>Messages from other nodes, and association events about those nodes, over real Akka.Remote.</summary>
 [Trait("Decision", "D18")]
 [Trait("Category", "Long")]
 public sealed class RemoteNodesTests : RemoteNetworkTest
@@ -66,7 +66,7 @@ public sealed class RemoteNodesTests : RemoteNetworkTest
 
         var again = Node("b", b.Port, peer: settings);
         CreateTestProbe(again, "target");
-        again.System.ActorSelection(a.Root + "/user/nobody").Tell("associate"); // Not a word to the circuits of a.
+        again.System.ActorSelection(a.Root + "/user/nobody").Tell("associate"); // Bypasses the circuits of a.
         FishForMessage<PeerRecovered>(_ => true, TimeSpan.FromSeconds(30));
     }
 }

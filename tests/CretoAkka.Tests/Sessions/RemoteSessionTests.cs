@@ -38,7 +38,7 @@ public sealed class RemoteSessionTests : RemoteNetworkTest
         Assert.True(a.Circuits.GetStats("b").Successes > 0);
     }
 
-    // Akka makes its serializers anew then, as Akka.Persistence and Akka.Streams cause it to.
+    // Akka then recreates its serializers. Akka.Persistence and Akka.Streams both cause this.
     [Fact]
     public void Messages_arrive_also_after_an_extension_has_added_to_the_configuration()
     {
@@ -56,7 +56,7 @@ public sealed class RemoteSessionTests : RemoteNetworkTest
     {
         var system = (ExtendedActorSystem)Node("a").System;
         var codec = new PayloadCodec(system, 100_000);
-        var wrapped = new Status.Success(new Uri("http://a.b")); // written by name, within another's message
+        var wrapped = new Status.Success(new Uri("http://a.b")); // The nested Uri is serialized by type name.
         var serializer = system.Serialization.FindSerializerFor(wrapped);
         var manifest = Akka.Serialization.Serialization.ManifestFor(serializer, wrapped);
         var bytes = serializer.ToBinary(wrapped);

@@ -18,7 +18,7 @@ public sealed class RidingAckTests : AuthenticNetworkTest
 
     private bool IsAcknowledged => _a.Circuits.GetMessages(B).Outstanding == 0;
 
-    // What b has sent since the request.
+    // The messages that b has sent since the request.
     private IEnumerable<string> Answers => Network.Log.Skip(_logged).Where(entry => entry is { Node: "b", To: not null }).Select(entry => entry.What switch
     {
         Frame { Ack: not null } => "frame with ack",

@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>Messages go straight to their circuit, or by way of the supervisor: none overtakes another.</summary>
+/// <summary>Messages keep their order, whether they reach the circuit directly or through the supervisor.</summary>
 [Trait("Decision", "D15")]
 public sealed class SendOrderTests : IAsyncLifetime
 {
@@ -22,7 +22,7 @@ public sealed class SendOrderTests : IAsyncLifetime
             var target = _system.ActorOf(Props.Create(() => new Keeper(all)));
             PeerId name = FormattableString.Invariant($"peer-{peer}");
             circuits.AddPeer(name, target);
-            // Each in turn a message, a broadcast, and one behind a change of the circuit that the supervisor hands on.
+            // Each round has a send, a broadcast, and a send after a circuit change that the supervisor relays.
             for (var message = 0; message < Messages; message += 3)
             {
                 circuits.Send(name, message);
@@ -30,7 +30,7 @@ public sealed class SendOrderTests : IAsyncLifetime
                 circuits.ForceClose(name, TimeSpan.FromHours(1 + message));
                 circuits.Send(name, message + 2);
             }
-            circuits.RemovePeer(name); // Later broadcasts are none of its business.
+            circuits.RemovePeer(name); // This peer must not receive later broadcasts.
             arrived.Add(all.Task);
         }
 

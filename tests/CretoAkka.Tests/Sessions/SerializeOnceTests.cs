@@ -5,7 +5,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>What is for several peers is written once.</summary>
+/// <summary>A message for several peers is serialized once.</summary>
 public sealed class SerializeOnceTests : VirtualNetworkTest
 {
     [Fact]

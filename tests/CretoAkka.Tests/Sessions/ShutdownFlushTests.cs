@@ -6,7 +6,7 @@ using CretoAkka.Tests.Support.Virtual;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>What an orderly end of the node waits for. No time passes but where a test says so.</summary>
+/// <summary>The flush during a graceful shutdown. Time passes only when a test advances it.</summary>
 [Trait("Decision", "D15")]
 public sealed class ShutdownFlushTests : VirtualNetworkTest
 {
@@ -106,7 +106,7 @@ public sealed class ShutdownFlushTests : VirtualNetworkTest
     public void A_peer_that_falls_silent_is_given_up_long_before_the_time_is_over()
     {
         var (a, _) = Joined();
-        a.Circuits.ForceClose(B); // Otherwise its circuit would open before, and end the wait.
+        a.Circuits.ForceClose(B); // Otherwise the circuit would open first, and end the wait.
         Cut(true);
         a.Circuits.Send(B, 1);
         var answer = Stop(a);
@@ -221,7 +221,7 @@ public sealed class ShutdownFlushTests : VirtualNetworkTest
         return answer;
     }
 
-    // No virtual time passes: only actors that nobody else waits for have something to say yet.
+    // Lets the actors handle their remaining messages, without advancing virtual time.
     private void AssertOver(RecordingRef answer)
     {
         Network.Settle();

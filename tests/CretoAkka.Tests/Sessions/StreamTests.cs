@@ -6,7 +6,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>The streams of wire version 4 beside older nodes, and with frames and reports that are wrong.</summary>
+/// <summary>The streams of wire version 4, with older nodes and with invalid frames and reports.</summary>
 [Trait("Decision", "D29")]
 public sealed class StreamTests : VirtualNetworkTest
 {

@@ -5,7 +5,7 @@ using CretoAkka.Tests.Support.Virtual;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>Peers that the supervisor is told of, while messages for them go straight to their circuits.</summary>
+/// <summary>Peers that are managed by messages to the supervisor, while sends go directly to their circuits.</summary>
 public sealed class ToldPeersTests : VirtualNetworkTest
 {
     [Fact]

@@ -11,7 +11,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Tests.Sessions;
 
 /// <summary>
-/// Up to wire version 3, bulk messages above 16 KiB travel in parts, and are one message to both sides.
+/// Up to wire version 3, a bulk message above 16 KiB is sent in parts, but both sides see a single message.
 /// </summary>
 [Trait("Decision", "D15")]
 public sealed class TransferTests : VirtualNetworkTest

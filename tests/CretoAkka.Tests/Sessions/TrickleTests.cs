@@ -6,7 +6,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>What still goes to a peer that is cut off.</summary>
+/// <summary>Rate-limited sending to a peer whose circuit is open.</summary>
 [Trait("Decision", "D14")]
 public sealed class TrickleTests : VirtualNetworkTest
 {
@@ -16,7 +16,7 @@ public sealed class TrickleTests : VirtualNetworkTest
     public void Critical_goes_first_then_the_newest_of_each_key_with_the_lowest_instance_first_and_bulk_never()
     {
         var (a, b) = Network.Pair(Peer);
-        a.Circuits.ForceOpen(B); // No session yet: all of it waits for one.
+        a.Circuits.ForceOpen(B); // There is no session yet, so all messages are queued.
         Network.Settle();
         a.Circuits.Send(B, "transfer", new MessageTraits { Class = MessageClass.Bulk });
         a.Circuits.Send(B, "plain");

@@ -7,7 +7,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>What ends because something newer came, or because the protocol has left it behind.</summary>
+/// <summary>Messages that are dropped because a newer one supersedes them, or the watermark passes them.</summary>
 [Trait("Decision", "D15")]
 public sealed class WatermarkTests : VirtualNetworkTest
 {

@@ -7,7 +7,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>How much is on its way at once, and what is not held back by that.</summary>
+/// <summary>The limits on messages in flight, and the traffic that is exempt from them.</summary>
 public sealed class WindowTests : VirtualNetworkTest
 {
     private const int LargestFrame = 76 * 1024;
@@ -23,7 +23,7 @@ public sealed class WindowTests : VirtualNetworkTest
     public void A_frame_carries_at_most_128_messages_and_76_KiB_and_a_larger_message_alone(int size)
     {
         var (a, b) = Joined();
-        CutUntilOpen(a); // so that there is more to send than one
+        CutUntilOpen(a); // Builds a backlog, so that messages share frames.
         for (var i = 0; i < 24; i++)
             a.Circuits.Send(B, new byte[size]);
         for (var i = 0; i < 301; i++)
@@ -56,7 +56,7 @@ public sealed class WindowTests : VirtualNetworkTest
     [InlineData(null, 7)]
     [InlineData(int.MaxValue, 7)]
     [InlineData(50_000, 5)]
-    [InlineData(0, 3)] // a node that does not say
+    [InlineData(0, 3)] // The peer announces no limit.
     [InlineData(-1, 3)]
     [Trait("Decision", "D18")]
     public void Frames_to_a_fast_peer_grow_to_76_KiB_or_to_what_it_says_that_it_takes(int? said, int messages)
@@ -108,7 +108,7 @@ public sealed class WindowTests : VirtualNetworkTest
     }
 
     [Theory]
-    [InlineData(3000, 10, 2048 - 127, 2048)] // what would not fill a frame waits
+    [InlineData(3000, 10, 2048 - 127, 2048)] // Messages that would not fill a frame stay queued.
     [InlineData(900, 1000, 131 - 32, 131)]
     [Trait("Decision", "D15")]
     public void Unacknowledged_messages_are_limited_in_number_and_bytes_and_the_rest_are_queued(
@@ -174,7 +174,7 @@ public sealed class WindowTests : VirtualNetworkTest
         Network.Pass(Ms(500));
         Quarantine(a, B);
         for (var i = 0; i < 300; i++)
-            a.Circuits.Send(B, new byte[1000]); // nothing of this leaves
+            a.Circuits.Send(B, new byte[1000]); // None of these is sent.
         Network.Pass(TimeSpan.FromSeconds(20), () => b.Circuits.Send(A, 1));
 
         Assert.Equal(CircuitState.Open, a.Circuits.GetState(B));
@@ -233,7 +233,7 @@ public sealed class WindowTests : VirtualNetworkTest
         a.Circuits.Send(B, 2);
         Network.PassUntil(() => a.Circuits.GetState(B) == CircuitState.Open, 2 * T);
         Network.Pass(TimeSpan.FromSeconds(10));
-        Assert.Equal(2, b.Received.Messages.Count); // told once, however often it was asked for
+        Assert.Equal(2, b.Received.Messages.Count); // Each is delivered once, despite retransmissions.
     }
 
     [Fact]
@@ -253,7 +253,7 @@ public sealed class WindowTests : VirtualNetworkTest
         Network.Pass(OpenTimeout - Ms(50));
         Assert.Equal([1], b.Received.Messages);
 
-        // Half-open one goes at a time, for as long as a failure of it may take to be reported.
+        // A half-open circuit sends one message at a time, and waits as long as a failure report may take.
         Network.Pass(Ms(100));
         Assert.Equal([1, 2], b.Received.Messages);
         Network.Pass(2 * T);

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace CretoAkka.Tests.Stress;
 
-/// <summary>Answers that come about when their deadlines pass, some of them, and some of them failures.</summary>
+/// <summary>Produces answers that arrive close to their deadlines. Some are failures, and some never arrive.</summary>
 internal sealed class Late(int steps)
 {
     private readonly ConcurrentQueue<(int Due, TaskCompletionSource<int> Answer)> _waiting = new();

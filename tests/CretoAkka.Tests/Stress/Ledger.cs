@@ -9,7 +9,7 @@ namespace CretoAkka.Tests.Stress;
 /// </summary>
 internal sealed class Ledger
 {
-    /// <summary>Uses that were admitted, counted where they began.</summary>
+    /// <summary>The number of admitted calls and permits, counted when they begin.</summary>
     public Count Begun { get; } = new();
 
     /// <summary>Outcomes without a permit.</summary>
@@ -44,7 +44,7 @@ internal sealed class Ledger
         };
     }
 
-    /// <summary>A number that many threads raise.</summary>
+    /// <summary>A thread-safe counter.</summary>
     internal sealed class Count
     {
         private long _value;
@@ -55,7 +55,7 @@ internal sealed class Ledger
     }
 }
 
-/// <summary>The ledgers of all peers; hears of every circuit that is made.</summary>
+/// <summary>The ledgers of all peers. As a metrics exporter, it learns of every new circuit.</summary>
 internal sealed class Ledgers : ICircuitMetrics
 {
     private readonly ConcurrentDictionary<PeerId, Ledger> _ledgers = new();

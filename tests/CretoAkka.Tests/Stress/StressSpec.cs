@@ -10,8 +10,8 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.Stress;
 
 /// <summary>
-/// Many threads do everything that can be done to a few peers while virtual time passes. When they are done, what the
-/// circuits say must be what their users wrote down.
+/// Many threads run all kinds of operations on a few peers while virtual time passes. Afterwards, the statistics of the
+/// circuits must match the ledgers that the threads kept.
 /// </summary>
 public class StressSpec() : CircuitTestKit(Settings)
 {
@@ -77,7 +77,7 @@ public class StressSpec() : CircuitTestKit(Settings)
             Advance(Step);
             _late.Pass();
             if (pauses && i % 97 == 0)
-                Scheduler.Advance(TestSettings.RequestTimeout); // One step: every timer within is late.
+                Scheduler.Advance(TestSettings.RequestTimeout); // A single step, so the timers due in it fire late.
         }
     }
 
@@ -124,7 +124,7 @@ public class StressSpec() : CircuitTestKit(Settings)
             var changes = told.OfType<IEvent>().Where(e => e.Peer == peer && e is not TripObserved).ToList();
             var trips = changes.OfType<CircuitOpened>().Count();
             if (peer == Churned)
-                Assert.InRange(trips, 0, _ledgers[peer].Seen().Trips); // A peer that was removed is not spoken of.
+                Assert.InRange(trips, 0, _ledgers[peer].Seen().Trips); // A removed peer publishes no events.
             else
                 AssertAlternate(peer, [.. changes.Where(e => e is not PeerRecovered)], trips);
         }

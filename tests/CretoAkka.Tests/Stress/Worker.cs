@@ -2,7 +2,7 @@ using CretoAkka.Calls;
 
 namespace CretoAkka.Tests.Stress;
 
-/// <summary>One thread's uses of all peers: the same seed, the same acts. Writes down what it sees of each.</summary>
+/// <summary>Runs seeded random operations on all peers, and records each outcome in the peer's ledger.</summary>
 internal sealed class Worker(PeerCircuits circuits, Ledgers ledgers, Late late, int seed)
 {
     private readonly Random _random = new(seed);
@@ -10,10 +10,10 @@ internal sealed class Worker(PeerCircuits circuits, Ledgers ledgers, Late late, 
     private readonly List<Permit> _used = [];
     private readonly List<Task> _open = [];
 
-    /// <summary>Peers whose circuit is never moved or removed by hand.</summary>
+    /// <summary>Peers whose circuits are never changed or removed by a command.</summary>
     public required IReadOnlySet<PeerId> LeftAlone { get; init; }
 
-    /// <summary>Peers that come and go.</summary>
+    /// <summary>Peers that are repeatedly removed and added.</summary>
     public required IReadOnlySet<PeerId> Churned { get; init; }
 
     public async Task Run(PeerId[] peers, int times)
@@ -26,7 +26,7 @@ internal sealed class Worker(PeerCircuits circuits, Ledgers ledgers, Late late, 
         await Task.WhenAll(_open);
     }
 
-    /// <summary>Completes what was kept back, now that every deadline has passed: none may count.</summary>
+    /// <summary>Completes the withheld permits after their deadlines. All of them must be stale.</summary>
     public int CompleteKept()
     {
         foreach (var (_, permit) in _kept)
@@ -69,7 +69,7 @@ internal sealed class Worker(PeerCircuits circuits, Ledgers ledgers, Late late, 
     {
         using var caller = new CancellationTokenSource();
         if (_random.Next(3) == 0)
-            await caller.CancelAsync(); // Before: it does not begin, and leaves no trace.
+            await caller.CancelAsync(); // A call that is cancelled in advance never starts, and is not counted.
         var ended = Ended(ledger, circuits.ExecuteAsync(peer, async _ =>
         {
             ledger.Begun.Add();
@@ -81,7 +81,7 @@ internal sealed class Worker(PeerCircuits circuits, Ledgers ledgers, Late late, 
         await ended;
     }
 
-    // Ends at the deadline, or by an answer about then.
+    // The call times out, or gets an answer close to its deadline.
     private Task Hang(PeerId peer, Ledger ledger)
     {
         _open.Add(Ended(ledger, circuits.ExecuteAsync(peer, async _ =>
@@ -102,13 +102,14 @@ internal sealed class Worker(PeerCircuits circuits, Ledgers ledgers, Late late, 
         ledger.Begun.Add();
         if (_random.Next(8) == 0)
         {
-            // Kept until its deadline has ended it.
+            // Withhold the permit until it times out.
             _kept.Add((peer, permit));
             ledger.TimedOut.Add();
             return Task.CompletedTask;
         }
         var outcome = (Outcome)_random.Next(3);
-        // Stale: the deadline was first, for time goes on while this thread waits for its turn. Or the circuit moved on.
+        // The permit is stale if its deadline passed while this thread was waiting, or if the circuit has started a new
+        // generation.
         var end = circuits.Complete(permit, outcome) == CompletionReply.Stale ? ledger.TimedOut : Of(ledger, outcome);
         end.Add();
         _used.Add(permit);
@@ -125,7 +126,7 @@ internal sealed class Worker(PeerCircuits circuits, Ledgers ledgers, Late late, 
         return Task.CompletedTask;
     }
 
-    // A copy of a permit whose slot is another's by now, more often than not.
+    // Completes a used permit again. By now, its slot usually belongs to another permit.
     private Task Old()
     {
         Assert.Equal(CompletionReply.UnknownPermit, circuits.Complete(default, Outcome.Failure));

@@ -5,7 +5,7 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Tests.Support;
 
-/// <summary>Node a, with the default settings but for some HOCON, which calls its peers in virtual time.</summary>
+/// <summary>Node a calls its peers in virtual time. It has the default settings, with optional overrides.</summary>
 public abstract class CallingNodeTest : TestKit
 {
     /// <summary>Three members that may crash, of which one may be cut off.</summary>
@@ -43,7 +43,7 @@ public abstract class CallingNodeTest : TestKit
     protected Task<int> Hang(PeerId peer, CallOptions? options = null, CancellationToken caller = default) =>
         Circuits.ExecuteAsync(peer, static _ => new TaskCompletionSource<int>().Task, caller, options).AsTask();
 
-    /// <summary>Fails as many calls as open a circuit by default.</summary>
+    /// <summary>Fails enough calls to open a circuit with the default settings.</summary>
     protected void Trip(PeerId peer) => Calls(peer, Outcome.Failure, 5);
 
     protected CircuitState State(PeerId peer) => Circuits.GetState(peer);

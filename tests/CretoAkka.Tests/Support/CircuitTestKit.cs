@@ -6,7 +6,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.Support;
 
 /// <summary>
-/// An actor system in virtual time with circuits of small numbers, and the events of its circuits as messages.
+/// An actor system in virtual time, whose circuits have low thresholds. The test actor receives their events.
 /// </summary>
 public abstract class CircuitTestKit : TestKit
 {
@@ -29,7 +29,7 @@ public abstract class CircuitTestKit : TestKit
     /// <summary>Lets virtual time pass, for all circuits.</summary>
     protected void Pass(TimeSpan span) => Virtual.Pass(span);
 
-    /// <summary>Waits until all circuits have handled what they were told.</summary>
+    /// <summary>Waits until all circuits have handled their pending messages.</summary>
     protected void Settle() => Pass(TimeSpan.Zero);
 
     /// <summary>Lets virtual time pass in one step, as if the process were paused.</summary>

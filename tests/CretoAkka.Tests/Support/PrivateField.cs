@@ -2,7 +2,7 @@ using System.Reflection;
 
 namespace CretoAkka.Tests.Support;
 
-/// <summary>Reaches a counter, so that a test can start it just below its limit.</summary>
+/// <summary>Accesses a private counter, so that a test can start it just below its limit.</summary>
 internal static class PrivateField
 {
     public static T Get<T>(object owner, string name) => (T)Find(owner.GetType(), name).GetValue(owner)!;

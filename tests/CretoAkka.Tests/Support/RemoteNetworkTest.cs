@@ -67,7 +67,8 @@ public abstract class RemoteNetworkTest : TestKit
         var settings = TestSettings.Of(peer) with { Node = isNamed ? name : "" };
         settings = settings with
         {
-            Fallback = settings.Fallback with { MaxQueueBytes = 1 << 25, MaxTotalBytes = 1 << 25 }, // The largest message, with a sender.
+            // Room for the largest message, including its sender.
+            Fallback = settings.Fallback with { MaxQueueBytes = 1 << 25, MaxTotalBytes = 1 << 25 },
             Quorum = detours && by is null ? settings.Quorum with { FaultModel = FaultModel.Crash } : settings.Quorum,
             Session = settings.Session with
             {

@@ -1,8 +1,8 @@
 namespace CretoAkka.Tests.Support;
 
 /// <summary>
-/// Threads that do one short round after another, begun as nearly at the same moment as can be: they spin for it. The
-/// caller's thread is the first of them.
+/// Runs short rounds on several threads, which spin so that they start each round almost simultaneously. The caller's
+/// thread is thread 0.
 /// </summary>
 internal sealed class Rounds : IDisposable
 {

@@ -4,7 +4,7 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Tests.Support;
 
-/// <summary>Settings with small numbers, to be changed by <c>with</c>.</summary>
+/// <summary>Settings with low thresholds and limits. Tests adjust them using <c>with</c>.</summary>
 internal static class TestSettings
 {
     public static readonly TimeSpan OpenTimeout = TimeSpan.FromSeconds(5);

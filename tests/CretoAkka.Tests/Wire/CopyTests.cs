@@ -6,7 +6,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Wire;
 
-/// <summary>How often the bytes of a message are copied, measured by what is allocated.</summary>
+/// <summary>Counts how often the bytes of a message are copied, by measuring allocations.</summary>
 [Trait("Decision", "D18")]
 public sealed class CopyTests
 {
@@ -42,13 +42,13 @@ public sealed class CopyTests
         Assert.Equal([0, 0, 7], fragments.Select(frame => frame.Marker));
         Assert.Equal(0, Copies(() => Fragments.Split(Large).ToList()));
         Assert.Equal(1, Copies(() => Join(fragments)));
-        Assert.Equal(0, Copies(() => Join(fragments[..2]))); // The size that a peer announces costs nothing.
+        Assert.Equal(0, Copies(() => Join(fragments[..2]))); // The announced size is not allocated in advance.
     }
 
     [Fact]
     public void A_fragment_does_not_keep_a_padded_frame_alive()
     {
-        var padded = Fragments.Split(Large).Take(1).ToList(); // It is a third of its array.
+        var padded = Fragments.Split(Large).Take(1).ToList(); // The fragment covers a third of its array.
 
         Assert.Equal(0.3, Copies(() => Join(padded)));
     }

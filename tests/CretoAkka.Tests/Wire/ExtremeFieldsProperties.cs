@@ -12,8 +12,8 @@ using Proto = CretoAkka.Wire.Proto;
 namespace CretoAkka.Tests.Wire;
 
 /// <summary>
-/// Well-formed messages of every kind whose fields are missing or extreme. They are changed copies of what real nodes
-/// send, so they belong to a session, and have a right code where the session has keys.
+/// Well-formed messages of every kind whose fields are missing or extreme. They are mutated copies of real traffic, so
+/// they belong to a session, and have a valid MAC if the session has keys.
 /// </summary>
 [Trait("Decision", "D18")]
 public sealed class ExtremeFieldsProperties : AuthenticNetworkTest
@@ -78,8 +78,8 @@ public sealed class ExtremeFieldsProperties : AuthenticNetworkTest
         return nodes;
     }
 
-    // Makes a send every kind of message. A peer that is removed and added again needs a new session, and a frame of
-    // an unknown session is answered too.
+    // Makes node a send every kind of message. A peer that is removed and added again needs a new session, and a frame
+    // of an unknown session is answered too.
     private void Talk(VirtualNode a, VirtualNode b, VirtualNode c, int round)
     {
         var unknown = Last<Frame>("c") with { Nonce = (ulong)round };

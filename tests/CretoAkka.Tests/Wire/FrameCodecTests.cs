@@ -73,7 +73,7 @@ public sealed class FrameCodecTests
     private static void AssertSameMeaning(byte[] bytes)
     {
         var expected = Generated.ParseFrom(bytes);
-        (expected.Version, expected.Code) = (1, ByteString.Empty); // A frame that was read keeps neither.
+        (expected.Version, expected.Code) = (1, ByteString.Empty); // A deserialized frame keeps neither field.
         if (expected.Position is { Total: 0 })
             expected.Position.Offset = 0;
         if (!expected.Ack.IsEmpty)

@@ -97,7 +97,7 @@ public class GoldenBytesTests
             "0801" + "120162" + "190500000000000000" + "210300000000000000"),
     };
 
-    // Those that are only read, and one that always has a code: see GoldenProofsTests.
+    // Types that are only deserialized, and one that always has a MAC: see GoldenProofsTests.
     private static readonly Type[] ReadOnly =
     [
         typeof(Unknown), typeof(AuthenticatedFrame), typeof(AuthenticatedAcknowledged), typeof(AuthenticatedPrimaryReport),
@@ -120,7 +120,7 @@ public class GoldenBytesTests
     public void Golden_bytes_are_read_and_the_fields_of_a_newer_node_are_ignored(string name)
     {
         var (message, manifest, bytes) = Golden[name];
-        // Fields 200 and 201: a number and a text.
+        // Fields 200 and 201: a number and a string.
         foreach (var more in (string[])["", "C00C2A", "CA0C03616263", "C00C2ACA0C03616263"])
         {
             var read = (ISessionMessage)Serializer.FromBinary(Convert.FromHexString(bytes + more), manifest);
@@ -150,7 +150,7 @@ public class GoldenBytesTests
     [InlineData("HH")]
     public void Only_the_sender_is_read_from_a_message_of_a_future_kind(string manifest)
     {
-        // Version 2, from "b", and fields 3 and 4 of other types than those of today.
+        // Version 2, from "b", with fields 3 and 4 of different types than in the current version.
         var bytes = Convert.FromHexString("0802" + "120162" + "1805" + "2203414243");
         var read = Serializer.FromBinary(bytes, manifest);
         Assert.Equal(new Unknown("b"), read);

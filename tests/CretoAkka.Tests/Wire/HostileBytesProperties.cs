@@ -63,7 +63,7 @@ public sealed class HostileBytesProperties : VirtualNetworkTest
         }, iter: RandomRuns.Of(5_000));
 
     [Theory]
-    [InlineData("H", "12FFFFFFFF07")] // a text of two gigabytes
+    [InlineData("H", "12FFFFFFFF07")] // a string of two gigabytes
     [InlineData("F", "3AFFFFFFFF07")] // a payload of two gigabytes
     [InlineData("F", "3A0622FFFFFFFF07")]
     [InlineData("A", "3AFFFFFFFFFFFFFFFFFF7F")] // a length of more than ten bytes

@@ -21,7 +21,7 @@ public abstract class AuthenticNetworkTest : VirtualNetworkTest
         Keys[name].PrivateKey,
         known.ToDictionary(n => (PeerId)n.ToString(), n => Keys[n.ToString()].PublicKey));
 
-    /// <summary>Two nodes with a session in each direction, over which something was sent.</summary>
+    /// <summary>Starts two nodes with a session in each direction, and sends a message each way.</summary>
     private protected (VirtualNode A, VirtualNode B) Acquainted()
     {
         var (a, b) = Joined();
@@ -33,21 +33,21 @@ public abstract class AuthenticNetworkTest : VirtualNetworkTest
         return (a, b);
     }
 
-    /// <summary>A message as its receiver reads it.</summary>
+    /// <summary>Serializes and deserializes a message, to get the receiver's view of it.</summary>
     private protected static ISessionMessage Read(ISessionMessage message) =>
         (ISessionMessage)Serializer.FromBinary(Serializer.ToBinary(message), Serializer.Manifest(message));
 
     /// <summary>The last message of a kind that a node sent.</summary>
     private protected T Last<T>(string node) => Network.LogOf<T>(node)[^1].What;
 
-    /// <summary>A proof by somebody's key.</summary>
+    /// <summary>Creates a proof that is signed with the given node's key.</summary>
     internal static Proof ProofBy(string signer, ReadOnlyMemory<byte> key, byte[] text)
     {
         using var by = Of(signer);
         return new(key, by.Sign(text));
     }
 
-    /// <summary>All that a node has seen of a peer, but for the time that passes and what it dropped.</summary>
+    /// <summary>A snapshot of a node's statistics for a peer, without elapsed time and dropped input.</summary>
     private protected static (CircuitStats, LatencyStats, MessageStats, int Charged) Picture(
         VirtualNode node, PeerId peer) => (
         node.Circuits.GetStats(peer) with { TimeInState = default },

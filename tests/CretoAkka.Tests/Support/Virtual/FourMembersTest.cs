@@ -5,7 +5,7 @@ using CretoAkka.Sessions;
 
 namespace CretoAkka.Tests.Support.Virtual;
 
-/// <summary>Tests over a <see cref="VirtualNetwork"/> with the members a, b, c and d, of which one may lie.</summary>
+/// <summary>Tests over a <see cref="VirtualNetwork"/> with members a, b, c and d. One may be Byzantine.</summary>
 public abstract class FourMembersTest : VirtualNetworkTest
 {
     protected static readonly string[] Names = ["a", "b", "c", "d"];
@@ -13,7 +13,6 @@ public abstract class FourMembersTest : VirtualNetworkTest
     private static readonly Dictionary<string, (byte[] PrivateKey, byte[] PublicKey)> Keys =
         Names.ToDictionary(name => name, _ => Ed25519PeerAuthenticator.CreateKeyPair());
 
-    /// <summary>Starts the members.</summary>
     private protected void StartMembers(
         bool hasKeys = true,
         Func<SessionSettings, SessionSettings>? session = null,
@@ -33,10 +32,10 @@ public abstract class FourMembersTest : VirtualNetworkTest
         Network.Introduce();
     }
 
-    /// <summary>Lets a member report, whatever its circuits are.</summary>
-    /// <param name="author">The member.</param>
-    /// <param name="to">The member that it tells.</param>
-    /// <param name="failing">The members that it names. None: it withdraws what it reported.</param>
+    /// <summary>Makes a member send a report, regardless of the state of its circuits.</summary>
+    /// <param name="author">The member that sends the report.</param>
+    /// <param name="to">The member that receives it.</param>
+    /// <param name="failing">The members reported as failing. An empty list withdraws the earlier report.</param>
     private protected void Report(string author, string to, params string[] failing) =>
         Network.Nodes[author].Circuits.GetActor(to).Tell(
             new MemberReports.SendReport("a", 1, !failing.Contains("a"), [.. failing]), null);

@@ -4,7 +4,7 @@ using Akka.Serialization;
 
 namespace CretoAkka.Tests.Support.Virtual;
 
-/// <summary>A message of a test that goes from node to node.</summary>
+/// <summary>Marks a test message that is serialized between nodes.</summary>
 public interface IWritten;
 
 /// <summary>Serializes messages as JSON named by their types. Only for tests, where all peers are trusted.</summary>

@@ -11,7 +11,7 @@ public abstract class VirtualNetworkTest : IDisposable
     protected static readonly PeerId A = "a";
     protected static readonly PeerId B = "b";
 
-    /// <summary>T: how long an acknowledgement is waited for; three markers leave in it.</summary>
+    /// <summary>The acknowledgement timeout. Three markers are sent in this time.</summary>
     protected static readonly TimeSpan T = Ms(900);
     protected static readonly TimeSpan KeepAlive = Ms(1000);
     protected static readonly TimeSpan OpenTimeout = TestSettings.OpenTimeout;
