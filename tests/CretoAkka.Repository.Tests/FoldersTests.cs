@@ -36,7 +36,9 @@ public sealed class FoldersTests
     [Fact]
     public void A_folder_of_the_library_needs_only_those_below_it()
     {
-        var folders = (from file in Library from type in file.Types select (type, file.Layer)).Distinct().ToDictionary();
+        var folders = (from file in Library from type in file.Types select (type, file.Layer))
+            .Distinct()
+            .ToDictionary();
         var uses = (
             from type in Load("CretoAkka").Types
             from dependency in type.Dependencies

@@ -70,7 +70,8 @@ internal static partial class LogCalls
         BinaryExpressionSyntax sum when Templates(sum.Left) is [var left] && Templates(sum.Right) is [var right] =>
             [left + right],
         ConditionalExpressionSyntax either
-            when Templates(either.WhenTrue) is { } one && Templates(either.WhenFalse) is { } other => [.. one, .. other],
+            when Templates(either.WhenTrue) is { } one && Templates(either.WhenFalse) is { } other =>
+            [.. one, .. other],
         _ => null,
     };
 

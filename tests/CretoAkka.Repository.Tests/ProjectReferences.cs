@@ -28,7 +28,8 @@ internal static class ProjectReferences
             "CretoAkka.Prometheus", "CretoAkka.Simulation", "CretoAkka.Sockets",
         ],
         ["CretoAkka.Experiments"] = ["CretoAkka.Replicas", "CretoAkka.Testing"],
-        ["CretoAkka.Node"] = ["CretoAkka.Experiments", "CretoAkka.Hosting", "CretoAkka.Replicas", "CretoAkka.Simulation"],
+        ["CretoAkka.Node"] =
+            ["CretoAkka.Experiments", "CretoAkka.Hosting", "CretoAkka.Replicas", "CretoAkka.Simulation"],
 
         // Nothing references the samples. Each uses the packages that its reader would use.
         ["ActorRaft"] = ["CretoAkka"],

@@ -10,7 +10,8 @@ internal sealed class SourceFile(string path, string text)
     private readonly CompilationUnitSyntax _tree = CSharpSyntaxTree.ParseText(text).GetCompilationUnitRoot();
 
     /// <summary>Reads the C# sources of the product and of its tests.</summary>
-    public static IEnumerable<SourceFile> All() => WorkingCopy.FilesIn("src", ".cs").Concat(WorkingCopy.FilesIn("tests", ".cs"))
+    public static IEnumerable<SourceFile> All() => WorkingCopy.FilesIn("src", ".cs")
+        .Concat(WorkingCopy.FilesIn("tests", ".cs"))
         .Select(file => new SourceFile(file, WorkingCopy.Read(file)));
 
     /// <summary>The path from the repository root: <c>src/Project/Folder/File.cs</c>.</summary>
@@ -30,7 +31,8 @@ internal sealed class SourceFile(string path, string text)
     {
         ["demo" or "samples", .. var rest] => rest,
         ["CretoAkka", "Actors" or "Link" or "Breaker", .. var rest] => ["CretoAkka", .. rest],
-        ["CretoAkka.Optional.Tests" or "CretoAkka.Demo.Tests", var package, .. var rest] => [$"CretoAkka.{package}.Tests", .. rest],
+        ["CretoAkka.Optional.Tests" or "CretoAkka.Demo.Tests", var package, .. var rest] =>
+            [$"CretoAkka.{package}.Tests", .. rest],
         var all => all,
     };
 

@@ -19,7 +19,8 @@ public sealed class SourceShapeTests
     // The types in Names and Contracts, and two that HOCON names, keep the namespaces in which they were released.
     [Fact]
     public void Every_namespace_is_its_folder() => Expect.None(SourceShape.InAnotherNamespace(
-        Sources.Where(source => source.FolderNamespace is not ("CretoAkka.Names" or "CretoAkka.Contracts" or "CretoAkka.Core.Legacy")
+        Sources.Where(source =>
+            source.FolderNamespace is not ("CretoAkka.Names" or "CretoAkka.Contracts" or "CretoAkka.Core.Legacy")
             && source.Path is not ("src/CretoAkka/Wire/SessionProtocol.cs" or "src/CretoAkka/Wire/RelayedMessage.cs"
                 or "src/CretoAkka/Link/Transports/RemoteFilter.cs"))));
 

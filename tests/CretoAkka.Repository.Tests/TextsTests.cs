@@ -14,7 +14,8 @@ public sealed class TextsTests
     public void No_example_connects_to_another_machine() => Expect.None(
         from file in Texts.Files()
         from found in Texts.StrangersAddresses(WorkingCopy.Read(file))
-        select FormattableString.Invariant($"{file}:{found.Line} names {found.Address}; use 127.0.0.1 and other ports."));
+        select FormattableString.Invariant(
+            $"{file}:{found.Line} names {found.Address}; use 127.0.0.1 and other ports."));
 
     [Fact]
     public void Continuous_integration_runs_the_readmes_test_command_as_it_stands()

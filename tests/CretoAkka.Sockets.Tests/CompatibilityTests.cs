@@ -5,7 +5,8 @@ public sealed class CompatibilityTests(Certificates certificates) : TransportTes
 {
     [Theory]
     [MemberData(nameof(Pairings))]
-    public async Task Frames_of_all_sizes_arrive_unchanged_and_in_order_in_either_byte_order(Driver from, Driver to, bool tls)
+    public async Task Frames_of_all_sizes_arrive_unchanged_and_in_order_in_either_byte_order(
+        Driver from, Driver to, bool tls)
     {
         int[] lengths = [1, 2, 127_996, .. Enumerable.Range(65_525, 16), .. Enumerable.Range(1, 600)];
         foreach (var order in new[] { "little-endian", "big-endian" })
@@ -30,7 +31,8 @@ public sealed class CompatibilityTests(Certificates certificates) : TransportTes
 
     [Theory]
     [MemberData(nameof(Pairings))]
-    public async Task An_orderly_close_first_sends_the_frames_that_waited_for_a_stalled_reader(Driver from, Driver to, bool tls)
+    public async Task An_orderly_close_first_sends_the_frames_that_waited_for_a_stalled_reader(
+        Driver from, Driver to, bool tls)
     {
         using var proxy = new Proxy();
         var (near, far) = await ConnectAsync(from, to, tls, proxy);
@@ -72,7 +74,8 @@ public sealed class CompatibilityTests(Certificates certificates) : TransportTes
     [Trait("Category", "Long")]
     public async Task A_node_is_reached_again_after_a_restart_on_its_port(Driver from, Driver to, bool tls)
     {
-        var (caller, before, other) = (StartNode(from, TlsIf(tls)), StartNode(to, TlsIf(tls)), StartNode(to, TlsIf(tls)));
+        var (caller, before, other) =
+            (StartNode(from, TlsIf(tls)), StartNode(to, TlsIf(tls)), StartNode(to, TlsIf(tls)));
         await Task.WhenAll(caller.ConnectsAsync(before.Address), caller.ConnectsAsync(other.Address));
         other.Disassociations.Messages.Clear();
 
@@ -84,7 +87,8 @@ public sealed class CompatibilityTests(Certificates certificates) : TransportTes
         Assert.Empty(other.Disassociations.Messages);
     }
 
-    private async Task<(ConnectionEnd Near, ConnectionEnd Far)> ConnectAsync(Driver from, Driver to, bool tls, Proxy proxy)
+    private async Task<(ConnectionEnd Near, ConnectionEnd Far)> ConnectAsync(
+        Driver from, Driver to, bool tls, Proxy proxy)
     {
         var hocon = $"akka.remote.flush-wait-on-shutdown = 60s{TlsIf(tls)}";
         var (caller, listener) = (await ListenAsync(from, hocon), await ListenAsync(to, hocon));

@@ -12,7 +12,8 @@ public sealed class DiallerTests(Certificates certificates) : TransportTest(cert
     [InlineData("dns-use-ipv6 = on", "127.0.0.1 ::1", "::1 127.0.0.1")]
     [InlineData("enforce-ip-family = on", "::1 127.0.0.1", "127.0.0.1")]
     public async Task The_address_that_dotnetty_would_dial_comes_first(string settings, string found, string ordered) =>
-        Assert.Equal(Parse(ordered), await Sockets(Task.FromResult(Parse(found)), settings).ResolveAsync("peer", default));
+        Assert.Equal(
+            Parse(ordered), await Sockets(Task.FromResult(Parse(found)), settings).ResolveAsync("peer", default));
 
     [LinuxTheory]
     [InlineData("::1 127.0.0.1")]
@@ -49,7 +50,8 @@ public sealed class DiallerTests(Certificates certificates) : TransportTest(cert
         using var filler = FillBacklog(silent);
         using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(7), Time);
 
-        var failure = await Assert.ThrowsAsync<TimeoutException>(() => AdvanceUntilAsync(DialAsync(addresses, silent, deadline.Token)));
+        var failure = await Assert.ThrowsAsync<TimeoutException>(
+            () => AdvanceUntilAsync(DialAsync(addresses, silent, deadline.Token)));
 
         Assert.Equal($"{step} did not finish within connection-timeout", failure.Message);
     }
@@ -81,7 +83,9 @@ public sealed class DiallerTests(Certificates certificates) : TransportTest(cert
     // Without addresses, the name server never answers.
     private Task<Socket> DialAsync(string? addresses, Socket peer, CancellationToken deadline = default)
     {
-        var answer = addresses is null ? new TaskCompletionSource<IPAddress[]>().Task : Task.FromResult(Parse(addresses));
+        var answer = addresses is null
+            ? new TaskCompletionSource<IPAddress[]>().Task
+            : Task.FromResult(Parse(addresses));
         return new Dialler(Sockets(answer, "dns-use-ipv6 = on"), Time).DialAsync("peer", PortOf(peer), deadline);
     }
 }

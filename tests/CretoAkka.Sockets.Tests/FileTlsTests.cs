@@ -20,7 +20,8 @@ public sealed class FileTlsTests(Certificates certificates) : PemTest(certificat
 
     [Fact]
     public async Task A_node_sends_the_chain_of_its_pem_file() =>
-        await AssertConnectAsync(await StartAsync(Write("a", CreateAuthority(Root))), await StartAsync(Write("b", CreateAuthority(Root))));
+        await AssertConnectAsync(
+            await StartAsync(Write("a", CreateAuthority(Root))), await StartAsync(Write("b", CreateAuthority(Root))));
 
     [Fact]
     public async Task A_key_may_be_encrypted_and_share_a_file_that_was_saved_on_windows()
@@ -29,7 +30,8 @@ public sealed class FileTlsTests(Certificates certificates) : PemTest(certificat
         using var key = ECDsa.Create();
         key.ImportFromPem(await File.ReadAllTextAsync(PathOf("a/tls.key")));
         var text = await File.ReadAllTextAsync(PathOf("a/tls.crt"))
-            + key.ExportEncryptedPkcs8PrivateKeyPem("secret", new(PbeEncryptionAlgorithm.Aes128Cbc, HashAlgorithmName.SHA256, 1));
+            + key.ExportEncryptedPkcs8PrivateKeyPem(
+                "secret", new(PbeEncryptionAlgorithm.Aes128Cbc, HashAlgorithmName.SHA256, 1));
         await File.WriteAllTextAsync(PathOf("a/tls.crt"), text.ReplaceLineEndings("\r\n"), Encoding.Unicode);
 
         await AssertConnectAsync(await StartAsync(settings), await StartAsync(Write("b")));
@@ -61,7 +63,8 @@ public sealed class FileTlsTests(Certificates certificates) : PemTest(certificat
     public async Task A_node_warns_once_unless_its_own_authorities_protect_it()
     {
         Assert.Empty((await StartAsync(Write("a"))).StartWarnings);
-        Assert.Contains("any authority", Assert.Single((await StartAsync(Tls())).StartWarnings), StringComparison.Ordinal);
+        Assert.Contains(
+            "any authority", Assert.Single((await StartAsync(Tls())).StartWarnings), StringComparison.Ordinal);
         var plain = await StartAsync(Write("b") + Tcp.Set("enable-ssl = off"));
         Assert.Contains("enable-ssl is off", Assert.Single(plain.StartWarnings), StringComparison.Ordinal);
     }
@@ -85,7 +88,12 @@ public sealed class FileTlsTests(Certificates certificates) : PemTest(certificat
         var (a, b) = (await StartAsync(Write("a")), await StartAsync(Write("b")));
         var (near, far) = await a.ConnectAsync(b);
         var frames = Enumerable.Range(1_000, 500).Select(ConnectionEnd.Payload).ToList();
-        Action<string>[] steps = [node => Write(node, Root, Root, next), node => Write(node, next, Root, next), node => Write(node, next, next)];
+        Action<string>[] steps =
+        [
+            node => Write(node, Root, Root, next),
+            node => Write(node, next, Root, next),
+            node => Write(node, next, next)
+        ];
 
         foreach (var (step, node) in steps.SelectMany(step => new[] { (step, "a"), (step, "b") }))
         {
@@ -134,7 +142,8 @@ public sealed class FileTlsTests(Certificates certificates) : PemTest(certificat
         {
             await File.WriteAllTextAsync(PathOf($"a/{file}"), text[..(text.Length * percent / 100)]);
             await AssertConnectAsync(a, b);
-            Assert.Equal(faults, a.Log.Messages.Count(line => line.Contains("keeps the last good", StringComparison.Ordinal)));
+            Assert.Equal(
+                faults, a.Log.Messages.Count(line => line.Contains("keeps the last good", StringComparison.Ordinal)));
 
             Write("a", Root, Root, next);
             await AssertConnectAsync(a, renewed);
@@ -162,7 +171,8 @@ public sealed class FileTlsTests(Certificates certificates) : PemTest(certificat
     [InlineData(false, false)]
     public async Task A_renewal_that_has_expired_or_is_for_servers_only_is_not_used(bool isExpired, bool isForClients)
     {
-        var a = await StartAsync(Write("a") + Tcp.Set("ssl.certificate.key-path = \"\"") + Root.Issue("a", "127.0.0.1"));
+        var a = await StartAsync(
+            Write("a") + Tcp.Set("ssl.certificate.key-path = \"\"") + Root.Issue("a", "127.0.0.1"));
 
         Root.Issue("a", "127.0.0.1", isExpired, isForClients);
 
@@ -185,5 +195,7 @@ public sealed class FileTlsTests(Certificates certificates) : PemTest(certificat
     private Task<BareTransport> StartAsync(string hocon) => ListenAsync(Driver.Sockets, hocon);
 
     private async Task AssertNoStartAsync(string hocon, string error) => Assert.Contains(
-        error, (await Assert.ThrowsAsync<ConfigurationException>(() => StartAsync(hocon))).Message, StringComparison.Ordinal);
+        error,
+        (await Assert.ThrowsAsync<ConfigurationException>(() => StartAsync(hocon))).Message,
+        StringComparison.Ordinal);
 }

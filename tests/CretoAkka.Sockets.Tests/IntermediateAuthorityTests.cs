@@ -150,7 +150,8 @@ public sealed class IntermediateAuthorityTests(Certificates certificates) : Chai
     [Fact]
     public async Task The_name_constraints_of_the_intermediate_count()
     {
-        var permitted = new X509Extension($"{ExtensionArc}.30", [0x30, 12, 0xA0, 10, 0x30, 8, 0x82, 6, .. "a.test"u8], true);
+        var permitted = new X509Extension(
+            $"{ExtensionArc}.30", [0x30, 12, 0xA0, 10, 0x30, 8, 0x82, 6, .. "a.test"u8], true);
         var limited = Issue("limited", Company, [IsAuthority, permitted]);
         X509Certificate2[] inside = [Issue("node", limited, [Host("node.a.test")])];
 

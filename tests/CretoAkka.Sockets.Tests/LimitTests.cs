@@ -130,7 +130,8 @@ public sealed class LimitTests(Certificates certificates) : TransportTest(certif
     public async Task A_thousand_reconnections_leave_no_socket_and_no_memory_behind(bool tls)
     {
         using var proxy = new Proxy();
-        var (caller, listener) = (await ListenAsync(Driver.Sockets, TlsIf(tls)), await ListenAsync(Driver.Sockets, TlsIf(tls)));
+        var (caller, listener) =
+            (await ListenAsync(Driver.Sockets, TlsIf(tls)), await ListenAsync(Driver.Sockets, TlsIf(tls)));
         var address = proxy.To(listener.Address);
         await ReconnectAsync(50);
         var (bytes, sockets) = (GC.GetTotalMemory(forceFullCollection: true), OpenSockets());
@@ -159,6 +160,7 @@ public sealed class LimitTests(Certificates certificates) : TransportTest(certif
     private async Task<(ConnectionEnd Near, ConnectionEnd Far)> ConnectAsync(Proxy proxy, string settings = "")
     {
         var listener = await ListenAsync(Driver.Sockets, Tcp.Set(settings));
-        return await (await ListenAsync(Driver.Sockets, Tcp.Set(settings))).ConnectAsync(listener, proxy.To(listener.Address));
+        return await (await ListenAsync(Driver.Sockets, Tcp.Set(settings)))
+            .ConnectAsync(listener, proxy.To(listener.Address));
     }
 }

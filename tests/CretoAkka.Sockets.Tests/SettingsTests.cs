@@ -24,9 +24,15 @@ public sealed class SettingsTests(Certificates certificates) : TransportTest(cer
     }
 
     [Theory]
-    [InlineData("akka.remote.dot-netty.tcp { public-hostname = node.example, public-port = 7 }", "akka.tcp://node@node.example:7")]
-    [InlineData("akka.remote.dot-netty.tcp { public-hostname = \"0:0::1\", public-port = 7 }", "akka.tcp://node@[::1]:7")]
-    [InlineData("akka.remote.dot-netty.tcp { applied-adapters = [trttl], public-port = 7 }", "akka.trttl.tcp://node@127.0.0.1:7")]
+    [InlineData(
+        "akka.remote.dot-netty.tcp { public-hostname = node.example, public-port = 7 }",
+        "akka.tcp://node@node.example:7")]
+    [InlineData(
+        "akka.remote.dot-netty.tcp { public-hostname = \"0:0::1\", public-port = 7 }",
+        "akka.tcp://node@[::1]:7")]
+    [InlineData(
+        "akka.remote.dot-netty.tcp { applied-adapters = [trttl], public-port = 7 }",
+        "akka.trttl.tcp://node@127.0.0.1:7")]
     [InlineData("akka.remote.helios.tcp.public-port = 7", "akka.tcp://node@127.0.0.1:7")]
     public void The_public_address_is_the_same_as_on_dotnetty(string hocon, string address) =>
         Assert.All(Enum.GetValues<Driver>(), driver => Assert.Equal(address, $"{StartNode(driver, hocon).Address}"));
@@ -55,7 +61,8 @@ public sealed class SettingsTests(Certificates certificates) : TransportTest(cer
         await first.AcceptAsync();
         await AdvanceUntilAsync(first.Transport.Shutdown());
 
-        var second = await ListenAsync(Driver.Sockets, Tcp.Set($"tcp-reuse-addr = off-for-windows, port = {first.Address.Port}"));
+        var second = await ListenAsync(
+            Driver.Sockets, Tcp.Set($"tcp-reuse-addr = off-for-windows, port = {first.Address.Port}"));
 
         Assert.Equal(first.Address, second.Address);
     }
@@ -65,13 +72,15 @@ public sealed class SettingsTests(Certificates certificates) : TransportTest(cer
     [InlineData("off")]
     public void A_socket_gets_the_configured_options(string value)
     {
-        var section = $"tcp-nodelay = {value}, tcp-keepalive = {value}, send-buffer-size = 20000b, receive-buffer-size = 50000b";
+        var section =
+            $"tcp-nodelay = {value}, tcp-keepalive = {value}, send-buffer-size = 20000b, receive-buffer-size = 50000b";
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
 
         new SocketFactory(new TransportSettings(Config.Empty, section)).Configure(socket);
 
         Assert.Equal(value == "on", socket.NoDelay);
-        Assert.Equal(value == "on", socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive) is not 0);
+        Assert.Equal(
+            value == "on", socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive) is not 0);
         Assert.InRange(socket.SendBufferSize, 20_000, 40_000); // Linux doubles both sizes.
         Assert.InRange(socket.ReceiveBufferSize, 50_000, 100_000);
     }

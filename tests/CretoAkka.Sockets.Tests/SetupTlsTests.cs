@@ -7,10 +7,13 @@ namespace CretoAkka.Sockets.Tests;
 public sealed class SetupTlsTests(Certificates certificates) : PemTest(certificates)
 {
     // A setup overrides these lenient settings, so they must have no effect.
-    private static readonly string Lenient = Tcp.Set("enable-ssl = on, ssl { suppress-validation = on, require-mutual-authentication = off }");
+    private static readonly string Lenient =
+        Tcp.Set("enable-ssl = on, ssl { suppress-validation = on, require-mutual-authentication = off }");
 
     private static readonly CertificateValidationCallback OnlyMembers = (shown, _, _, _, _) =>
-        shown!.Subject == "CN=odd" ? throw new InvalidOperationException("A bug in the validator.") : shown.Subject == "CN=member";
+        shown!.Subject == "CN=odd"
+            ? throw new InvalidOperationException("A bug in the validator.")
+            : shown.Subject == "CN=member";
 
     [Theory]
     [InlineData("member", false, true, true)]
@@ -19,27 +22,35 @@ public sealed class SetupTlsTests(Certificates certificates) : PemTest(certifica
     [InlineData("member", false, false, false)]
     [InlineData("outsider", true, false, true)]
     [Trait("Category", "Long")]
-    public async Task A_setup_admits_the_same_peers_as_on_dotnetty(string name, bool suppresses, bool validates, bool isAdmitted)
+    public async Task A_setup_admits_the_same_peers_as_on_dotnetty(
+        string name, bool suppresses, bool validates, bool isAdmitted)
     {
         var setup = new DotNettySslSetup(Issue(Root), suppresses, true, validates ? OnlyMembers : null);
-        foreach (var (driver, dials) in Enum.GetValues<Driver>().SelectMany(driver => new[] { (driver, true), (driver, false) }))
+        foreach (var (driver, dials) in Enum.GetValues<Driver>()
+            .SelectMany(driver => new[] { (driver, true), (driver, false) }))
         {
             var node = StartNode(driver, Lenient, setup);
-            var peer = StartNode(Driver.Sockets, Lenient, new DotNettySslSetup(Issue(Root, name), suppressValidation: true));
+            var peer = StartNode(
+                Driver.Sockets, Lenient, new DotNettySslSetup(Issue(Root, name), suppressValidation: true));
             var (caller, listener) = dials ? (node, peer) : (peer, node);
 
-            Assert.Equal(isAdmitted, await caller.ConnectsAsync(listener.Address, () => node.Log.Says("TLS handshake")));
+            Assert.Equal(
+                isAdmitted, await caller.ConnectsAsync(listener.Address, () => node.Log.Says("TLS handshake")));
         }
     }
 
     [Fact]
     public async Task A_peer_must_pass_both_the_file_and_the_validator()
     {
-        var node = await ListenAsync(Driver.Sockets, Write("a"), new DotNettySslSetup(Issue(Root), false, true, OnlyMembers));
+        var node = await ListenAsync(
+            Driver.Sockets, Write("a"), new DotNettySslSetup(Issue(Root), false, true, OnlyMembers));
 
         await AssertConnectAsync(node, await ListenAsync(Driver.Sockets, Write("member")));
         await AssertRefusesAsync(node, await ListenAsync(Driver.Sockets, Write("outsider")), "validator has refused");
-        await AssertRefusesAsync(node, await ListenAsync(Driver.Sockets, Write("member", CreateAuthority())), "not from a trusted authority");
+        await AssertRefusesAsync(
+            node,
+            await ListenAsync(Driver.Sockets, Write("member", CreateAuthority())),
+            "not from a trusted authority");
         Assert.Contains("certificate.path has no effect", Assert.Single(node.StartWarnings), StringComparison.Ordinal);
     }
 
@@ -48,7 +59,8 @@ public sealed class SetupTlsTests(Certificates certificates) : PemTest(certifica
     {
         var issuer = CreateAuthority(Root);
 
-        var node = await ListenAsync(Driver.Sockets, Write("a", Root, Root, issuer), new DotNettySslSetup(Issue(issuer), false));
+        var node = await ListenAsync(
+            Driver.Sockets, Write("a", Root, Root, issuer), new DotNettySslSetup(Issue(issuer), false));
 
         await AssertConnectAsync(node, await ListenAsync(Driver.Sockets, Write("b")));
     }
@@ -57,7 +69,8 @@ public sealed class SetupTlsTests(Certificates certificates) : PemTest(certifica
     public async Task The_source_of_a_setup_renews_the_certificate()
     {
         var current = Issue(CreateAuthority());
-        var setup = DotNettySslSetup.FromSource(Akka.IO.TlsCertificateSource.FromCallback(() => current), true, true, false, null);
+        var setup = DotNettySslSetup.FromSource(
+            Akka.IO.TlsCertificateSource.FromCallback(() => current), true, true, false, null);
         var node = await ListenAsync(Driver.Sockets, Lenient, setup);
 
         current = Issue(Root);

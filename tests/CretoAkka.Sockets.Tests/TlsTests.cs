@@ -65,7 +65,8 @@ public sealed class TlsTests(Certificates certificates) : TransportTest(certific
         var (near, far) = await caller.ConnectAsync(listener);
         await AdvanceUntilAsync(silent.EndsAsync());
 
-        await Await.ThatAsync(() => listener.Log.Says("did not finish within connection-timeout"), "the cause was logged");
+        await Await.ThatAsync(
+            () => listener.Log.Says("did not finish within connection-timeout"), "the cause was logged");
         await near.DeliversToAsync(far);
     }
 
@@ -85,7 +86,8 @@ public sealed class TlsTests(Certificates certificates) : TransportTest(certific
     [InlineData("expired")]
     public async Task A_failed_handshake_is_logged_once_a_minute(string certificate)
     {
-        var (caller, listener) = (await ListenAsync(Driver.Sockets, Tls()), await ListenAsync(Driver.Sockets, Tls(certificate)));
+        var (caller, listener) =
+            (await ListenAsync(Driver.Sockets, Tls()), await ListenAsync(Driver.Sockets, Tls(certificate)));
         var warnings = new List<int>();
 
         for (var attempt = 0; attempt < 4; attempt++, Time.Advance(TimeSpan.FromSeconds(20)))
@@ -117,7 +119,9 @@ public sealed class TlsTests(Certificates certificates) : TransportTest(certific
     public void Above_the_limit_the_host_with_the_most_handshakes_loses_its_oldest()
     {
         var pending = new PendingHandshakes(new TransportLog(NoLogger.Instance, Time));
-        var sockets = Enumerable.Range(0, PendingHandshakes.Limit + 1).Select(_ => new Socket(SocketType.Stream, ProtocolType.Tcp)).ToList();
+        var sockets = Enumerable.Range(0, PendingHandshakes.Limit + 1)
+            .Select(_ => new Socket(SocketType.Stream, ProtocolType.Tcp))
+            .ToList();
 
         pending.Add(IPAddress.IPv6Loopback, sockets[0]);
         sockets[1..].ForEach(socket => pending.Add(IPAddress.Loopback, socket));

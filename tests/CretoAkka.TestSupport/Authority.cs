@@ -25,7 +25,8 @@ internal sealed class Authority : IDisposable
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
         _own = parent is null
             ? request.CreateSelfSigned(Yesterday, Yesterday.AddDays(2))
-            : request.Create(parent._own, Yesterday, Yesterday.AddDays(2), RandomNumberGenerator.GetBytes(8)).CopyWithPrivateKey(key);
+            : request.Create(parent._own, Yesterday, Yesterday.AddDays(2), RandomNumberGenerator.GetBytes(8))
+                .CopyWithPrivateKey(key);
         File.WriteAllText(AuthoritiesFile, Pem);
         Directory.CreateDirectory(NoAuthorities);
     }
@@ -58,7 +59,8 @@ internal sealed class Authority : IDisposable
             """;
     }
 
-    public X509Certificate2 Create(string node, string host = "127.0.0.1", bool isExpired = false, bool isForClients = true)
+    public X509Certificate2 Create(
+        string node, string host = "127.0.0.1", bool isExpired = false, bool isForClients = true)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest($"CN={node}", key, HashAlgorithmName.SHA256);

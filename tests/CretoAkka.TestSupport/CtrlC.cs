@@ -24,7 +24,8 @@ internal static class CtrlC
     {
         const string Field = "SigIgn:";
         var line = File.ReadLines("/proc/self/status").First(l => l.StartsWith(Field, StringComparison.Ordinal));
-        var ignored = ulong.Parse(line.AsSpan(Field.Length).Trim(), NumberStyles.HexNumber, CultureInfo.InvariantCulture);
+        var ignored = ulong.Parse(
+            line.AsSpan(Field.Length).Trim(), NumberStyles.HexNumber, CultureInfo.InvariantCulture);
         return (ignored & (1UL << (Interrupt - 1))) != 0;
     }
 

@@ -13,8 +13,11 @@ internal static class RandomRuns
     /// <summary>
     /// Returns the given number of cases in the long run. Other runs get a fraction of it, but at least ten.
     /// </summary>
-    /// <remarks>Stryker runs the tests again for each mutant, and most mutants fail in one of the first cases.</remarks>
-    public static int Of(int runs) => IsLongRun ? runs : Math.Max(runs / (IsUnderStryker ? 100 : 10), Math.Min(runs, 10));
+    /// <remarks>
+    /// Stryker runs the tests again for each mutant, and most mutants fail in one of the first cases.
+    /// </remarks>
+    public static int Of(int runs) =>
+        IsLongRun ? runs : Math.Max(runs / (IsUnderStryker ? 100 : 10), Math.Min(runs, 10));
 
     /// <summary>Makes a generator give the same cases in each default run. The long run draws new ones.</summary>
     /// <remarks>CsCheck's own argument <c>seed</c> fixes only the first case.</remarks>

@@ -23,7 +23,10 @@ public sealed partial class RunbookPageTests
     [Fact]
     public void The_runbook_of_the_live_page_is_that_of_the_manual()
     {
-        var pipeline = new MarkdownPipelineBuilder().UsePipeTables().UseAutoIdentifiers(AutoIdentifierOptions.GitHub).Build();
+        var pipeline = new MarkdownPipelineBuilder()
+            .UsePipeTables()
+            .UseAutoIdentifiers(AutoIdentifierOptions.GitHub)
+            .Build();
         var markdown = LinkToAnotherPage().Replace(WorkingCopy.Read("docs/runbook.md"), "${text}");
 
         GeneratedFile.Expect("src/CretoAkka.Dashboard/Page/runbook.html", Head + Markdown.ToHtml(markdown, pipeline));

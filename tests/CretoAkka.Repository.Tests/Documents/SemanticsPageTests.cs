@@ -8,7 +8,10 @@ public sealed partial class SemanticsPageTests
     private const int PatienceMilliseconds = 10_000;
 
     private static readonly IReadOnlyList<string> Rules =
-        [.. Heading().Matches(WorkingCopy.Read("docs/semantics.md")).Select(heading => $"D{heading.Groups["number"].Value}")];
+    [
+        .. Heading().Matches(WorkingCopy.Read("docs/semantics.md"))
+            .Select(heading => $"D{heading.Groups["number"].Value}")
+    ];
 
     [Fact]
     public void Every_decision_that_a_test_names_has_a_heading() => Assert.Empty(
@@ -18,7 +21,9 @@ public sealed partial class SemanticsPageTests
             .Except(Rules, StringComparer.Ordinal));
 
     [GeneratedRegex(
-        @"^### <a id=""d(?<number>\d+)""></a>D\k<number>\. \w", RegexOptions.ExplicitCapture | RegexOptions.Multiline, PatienceMilliseconds)]
+        @"^### <a id=""d(?<number>\d+)""></a>D\k<number>\. \w",
+        RegexOptions.ExplicitCapture | RegexOptions.Multiline,
+        PatienceMilliseconds)]
     private static partial Regex Heading();
 
     [GeneratedRegex(

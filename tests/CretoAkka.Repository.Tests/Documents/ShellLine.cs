@@ -9,7 +9,8 @@ namespace CretoAkka.Repository.Tests.Documents;
 internal sealed class ShellLine(string line, bool isOfTutorial = false)
 {
     private static readonly string[] RunOptions = ["-c", "Release", "--project"];
-    private static readonly string[] TestOptions = ["-c", "Release", "-m:1", "--filter", "--logger", "\"console;verbosity=detailed\""];
+    private static readonly string[] TestOptions =
+        ["-c", "Release", "-m:1", "--filter", "--logger", "\"console;verbosity=detailed\""];
     private static readonly string[] FormatWords = ["--diagnostics", "RS0016", "--no-restore"];
     private static readonly string[] Others = ["printf", "cd", "git"];
 

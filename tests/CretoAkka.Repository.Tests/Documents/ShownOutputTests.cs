@@ -8,7 +8,8 @@ public sealed class ShownOutputTests
     public async Task The_first_program_of_a_page_prints_the_lines_that_the_page_shows(string page)
     {
         var source = Pages.FencesIn("csharp").First(fence => fence.Page == page);
-        var shown = Pages.FencesIn("text").First(fence => fence.Page == page && fence.Line > source.Line).Text.Split('\n');
+        var shown = Pages.FencesIn("text")
+            .First(fence => fence.Page == page && fence.Line > source.Line).Text.Split('\n');
         var code = source.Text
             .Replace("2551", "0", StringComparison.Ordinal)
             .Replace("2552", $"{NodeFiles.FreePort()}", StringComparison.Ordinal);

@@ -24,10 +24,12 @@ internal sealed class BareTransport(Transport transport, Address address) : IAss
 
     public Task<ConnectionEnd> AcceptAsync() => _accepted.Reader.ReadAsync().AsTask().WaitAsync(Await.Limit);
 
-    public async Task<ConnectionEnd> DialAsync(Address peer) => new(await transport.Associate(peer).WaitAsync(Await.Limit));
+    public async Task<ConnectionEnd> DialAsync(Address peer) =>
+        new(await transport.Associate(peer).WaitAsync(Await.Limit));
 
     /// <summary>Opens a connection, sends a frame each way, and returns both ends.</summary>
-    public async Task<(ConnectionEnd Near, ConnectionEnd Far)> ConnectAsync(BareTransport listener, Address? through = null)
+    public async Task<(ConnectionEnd Near, ConnectionEnd Far)> ConnectAsync(
+        BareTransport listener, Address? through = null)
     {
         var (near, far) = (await DialAsync(through ?? listener.Address), await listener.AcceptAsync());
 
@@ -72,9 +74,11 @@ internal sealed class ConnectionEnd : IHandleEventListener
     public async Task ReceivesAsync(IEnumerable<ByteString> frames)
     {
         foreach (var expected in frames)
-            Assert.True(expected == await _frames.Reader.ReadAsync().AsTask().WaitAsync(Await.Limit), "A frame has changed.");
+            Assert.True(
+                expected == await _frames.Reader.ReadAsync().AsTask().WaitAsync(Await.Limit), "A frame has changed.");
     }
 
     /// <summary>Waits for the end of the connection, and fails if a frame arrives first.</summary>
-    public async Task EndsAsync() => Assert.False(await _frames.Reader.WaitToReadAsync().AsTask().WaitAsync(Await.Limit));
+    public async Task EndsAsync() =>
+        Assert.False(await _frames.Reader.WaitToReadAsync().AsTask().WaitAsync(Await.Limit));
 }

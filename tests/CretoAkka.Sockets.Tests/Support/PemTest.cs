@@ -40,7 +40,8 @@ public abstract class PemTest : TransportTest, IDisposable
         issuer ??= Root;
         using var own = issuer.Create(node);
         Directory.CreateDirectory(PathOf(node));
-        File.WriteAllText(PathOf($"{node}/ca.crt"), string.Concat(trusted.DefaultIfEmpty(Root).Select(authority => authority.Pem)));
+        File.WriteAllText(
+            PathOf($"{node}/ca.crt"), string.Concat(trusted.DefaultIfEmpty(Root).Select(authority => authority.Pem)));
         File.WriteAllText(PathOf($"{node}/tls.crt"), $"{own.ExportCertificatePem()}\n{issuer.Pem}");
         File.WriteAllText(PathOf($"{node}/tls.key"), own.GetECDsaPrivateKey()!.ExportECPrivateKeyPem());
         return SettingsOf(node);
@@ -51,7 +52,10 @@ public abstract class PemTest : TransportTest, IDisposable
     {
         _ = await Record.ExceptionAsync(() => peer.DialAsync(node.Address)); // With TLS 1.3, a caller finishes first.
         await Await.ThatAsync(() => node.Log.Says(cause), "the caller was refused");
-        Assert.Contains(cause, (await Record.ExceptionAsync(() => node.DialAsync(peer.Address)))?.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            cause,
+            (await Record.ExceptionAsync(() => node.DialAsync(peer.Address)))?.Message,
+            StringComparison.Ordinal);
     }
 
     private protected static async Task AssertConnectAsync(BareTransport one, BareTransport other)

@@ -88,7 +88,8 @@ public abstract class TransportTest(Certificates certificates) : IAsyncLifetime
     private protected ExtendedActorSystem CreateSystem(string hocon = "", params Setup[] setups)
     {
         var config = ConfigurationFactory.ParseString(hocon).WithFallback(Defaults);
-        var system = ActorSystem.Create("node", ActorSystemSetup.Create([BootstrapSetup.Create().WithConfig(config), .. setups]));
+        var system = ActorSystem.Create(
+            "node", ActorSystemSetup.Create([BootstrapSetup.Create().WithConfig(config), .. setups]));
         _cleanUps.Add(system.Terminate);
         return (ExtendedActorSystem)system;
     }
@@ -108,7 +109,8 @@ internal static class Tcp
     /// <summary>Reads until the other end closes or resets the connection.</summary>
     public static async Task EndsAsync(this TcpClient client)
     {
-        var failure = await Record.ExceptionAsync(() => client.GetStream().CopyToAsync(Stream.Null).WaitAsync(Await.Limit));
+        var failure = await Record.ExceptionAsync(
+            () => client.GetStream().CopyToAsync(Stream.Null).WaitAsync(Await.Limit));
         Assert.True(failure is null or IOException, $"{failure}");
     }
 }

@@ -7,7 +7,11 @@ internal static class CutTriangle
 {
     public static VirtualNetwork Start(string hocon = "", int? seed = 1)
     {
-        var network = new VirtualNetwork { Seed = seed, Hocon = "creto { session.detours = on, quorum.fault-model = crash }\n" + hocon };
+        var network = new VirtualNetwork
+        {
+            Seed = seed,
+            Hocon = "creto { session.detours = on, quorum.fault-model = crash }\n" + hocon
+        };
         PeerId[] members = ["node-1", "node-2", "node-3"];
         foreach (var member in members)
             network.Start(member.Value).Circuits.SetMembership(1, members);

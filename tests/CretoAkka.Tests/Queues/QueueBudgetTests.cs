@@ -35,10 +35,12 @@ public sealed class QueueBudgetTests
     [InlineData("63MiB", "1GiB", 63, 63)]
     [InlineData("64MiB", "1GiB", 64, 64)]
     [InlineData("64MiB", "8MiB", 64, 8)]
-    public void A_written_queue_limit_bounds_closed_peers_whatever_its_value(string queue, string total, long reads, long closed)
+    public void A_written_queue_limit_bounds_closed_peers_whatever_its_value(
+        string queue, string total, long reads, long closed)
     {
         var limits = CretoConfiguration.Reference
-            .WithText($"creto.circuit-breaker.fallback {{ max-queue-bytes = {queue}, max-total-bytes = {total} }}", "test")
+            .WithText(
+                $"creto.circuit-breaker.fallback {{ max-queue-bytes = {queue}, max-total-bytes = {total} }}", "test")
             .ToSettings().Fallback;
 
         Assert.Equal((reads, closed), (limits.MaxQueueBytes >> 20, limits.ClosedBytes >> 20));
@@ -48,7 +50,11 @@ public sealed class QueueBudgetTests
     public void No_automatic_limit_exceeds_a_quarter_of_a_small_memory()
     {
         var small = Automatic with { MemoryBytes = 96 << 20 };
-        long[] limits = [small.MaxTotalBytes, small.HeapBytes, small.AssuredBytes, small.QueueBytes, small.SendAsyncBytes, small.ArrivingBytes];
+        long[] limits =
+        [
+            small.MaxTotalBytes, small.HeapBytes, small.AssuredBytes,
+            small.QueueBytes, small.SendAsyncBytes, small.ArrivingBytes
+        ];
 
         Assert.All(limits, limit => Assert.Equal(24 << 20, limit));
         AssertFits((24 << 20) / 128, small, isCutOff: false);

@@ -202,7 +202,8 @@ public sealed class PrimarySuspicionTests : FourMembersTest
         Network.Nodes["a"].IsPaused = true;
         Network.Pass(Ms(10_000));
         Assert.All(Names, name => Assert.Empty(_events[name]));
-        Assert.Single(Network.Nodes["b"].Warnings, text => text.Contains("this node has no keys", StringComparison.Ordinal));
+        Assert.Single(
+            Network.Nodes["b"].Warnings, text => text.Contains("this node has no keys", StringComparison.Ordinal));
         Assert.Empty(Network.LogOf<SessionProtocol.PrimaryReport>("b"));
     }
 

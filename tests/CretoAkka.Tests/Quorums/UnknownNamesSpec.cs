@@ -51,7 +51,8 @@ public class UnknownNamesSpec : CircuitTestKit
         Assert.InRange(actors, peers, peers + 5); // latency, fallback, remote, primary, checks
         Assert.True(growth < MostBytes, $"{growth} bytes more");
 
-        Task ReplacedActorsStop() => AwaitConditionAsync(() => Task.FromResult(Actors() <= peers + 5), TimeSpan.FromSeconds(20));
+        Task ReplacedActorsStop() =>
+            AwaitConditionAsync(() => Task.FromResult(Actors() <= peers + 5), TimeSpan.FromSeconds(20));
     }
 
     private void Tell(bool isInbound, string prefix, int count)

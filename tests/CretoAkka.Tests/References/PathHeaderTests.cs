@@ -33,7 +33,10 @@ public sealed class PathHeaderTests : VirtualNetworkTest
     {
         var (a, b) = Joined();
         Network.Wire("a", "b").Carries = message => message is Frame { Payloads: [var only] } frame
-            ? [frame with { Payloads = [only with { Manifest = only.Manifest.Replace("/user/log", path, StringComparison.Ordinal) }] }]
+            ? [frame with
+            {
+                Payloads = [only with { Manifest = only.Manifest.Replace("/user/log", path, StringComparison.Ordinal) }]
+            }]
             : [message];
 
         a.Circuits.GetActor(B, "/user/log").Tell(Guid.Empty);

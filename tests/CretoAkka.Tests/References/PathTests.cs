@@ -133,9 +133,12 @@ public sealed class PathTests : RemoteNetworkTest
         byPath.Tell("one", ActorRefs.NoSender);
         byPath.Tell("two", ActorRefs.NoSender);
 
-        Assert.Contains("Tell the reference from GetActor", $"{ExpectMsg<Warning>(Wait).Message}", StringComparison.Ordinal);
+        Assert.Contains(
+            "Tell the reference from GetActor", $"{ExpectMsg<Warning>(Wait).Message}", StringComparison.Ordinal);
         Assert.NotEqual(peer, byPath);
-        Assert.Equal(CircuitState.Closed, (await a.System.ActorSelection(peer.Path).Ask<Position>(new GetState("b"), Wait)).State);
+        Assert.Equal(
+            CircuitState.Closed,
+            (await a.System.ActorSelection(peer.Path).Ask<Position>(new GetState("b"), Wait)).State);
         Assert.Equal(0, a.Circuits.GetMessages("b").Ledger.Accepted);
         a.System.Log.Warning("last");
         Assert.Equal("last", $"{ExpectMsg<Warning>(Wait).Message}");

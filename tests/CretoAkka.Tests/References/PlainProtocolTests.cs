@@ -34,7 +34,8 @@ public sealed class PlainProtocolTests : RemoteNetworkTest
     [InlineData(false, false)]
     [InlineData(true, false)]
     [InlineData(true, true)]
-    public async Task An_election_and_a_log_run_with_only_the_lookup_changed_and_survive_a_hung_follower(bool overCircuits, bool isProtected)
+    public async Task An_election_and_a_log_run_with_only_the_lookup_changed_and_survive_a_hung_follower(
+        bool overCircuits, bool isProtected)
     {
         var (nodes, replicas) = await StartAsync(overCircuits, isProtected);
         string[] commands = [.. Enumerable.Range(0, 20).Select(i => $"{i}")];
@@ -50,8 +51,9 @@ public sealed class PlainProtocolTests : RemoteNetworkTest
             Assert.Equal(new Committed(i + 12, command), await replicas[1].Ask<Committed>(new Write(command), Wait));
 
         Assert.Equal(commands, await ReadAsync(await FindAsync(nodes[0], nodes[1], overCircuits)));
+        // Akka.Remote has lost the messages to the follower, and no heartbeat makes the leader send them again.
         if (!overCircuits)
-            return; // Akka.Remote has lost the messages to the follower, and no heartbeat makes the leader send them again.
+            return;
         await AwaitAssertAsync(() => Assert.Equal(CircuitState.Open, nodes[0].Circuits.GetState("c")), Wait);
         await SetAsync(nodes[2], nodes[..2], Unthrottled.Instance);
         await AwaitLogAsync(replicas[2], commands);
@@ -74,22 +76,29 @@ public sealed class PlainProtocolTests : RemoteNetworkTest
             await replicas[2].Ask<Committed>(new Write(command), Wait);
 
         await AwaitLogAsync(replicas[2], commands);
-        await AwaitAssertAsync(() => Assert.Equal("b", nodes[0].Circuits.GetPeers().Single(peer => peer.Peer == "c").Via?.Value), Wait);
+        await AwaitAssertAsync(
+            () => Assert.Equal("b", nodes[0].Circuits.GetPeers().Single(peer => peer.Peer == "c").Via?.Value), Wait);
     }
 
-    private async Task<(RemoteNode[] Nodes, IActorRef[] Replicas)> StartAsync(bool overCircuits, bool isProtected, bool detours = false)
+    private async Task<(RemoteNode[] Nodes, IActorRef[] Replicas)> StartAsync(
+        bool overCircuits, bool isProtected, bool detours = false)
     {
         var keys = Names.ToDictionary(name => name, _ => Ed25519PeerAuthenticator.CreateKeyPair());
         var known = keys.ToDictionary(pair => new PeerId(pair.Key), pair => pair.Value.Item2);
         var nodes = Array.ConvertAll(Names, name => Node(
-            name, by: isProtected ? new Ed25519PeerAuthenticator(keys[name].Item1, known) : null, more: isProtected ? Filter : Throttle, detours: detours));
-        var replicas = Array.ConvertAll(nodes, node => node.System.ActorOf(Raft.Props(NoTimeout, new Random(1)), "replica"));
+            name,
+            by: isProtected ? new Ed25519PeerAuthenticator(keys[name].Item1, known) : null,
+            more: isProtected ? Filter : Throttle,
+            detours: detours));
+        var replicas = Array.ConvertAll(
+            nodes, node => node.System.ActorOf(Raft.Props(NoTimeout, new Random(1)), "replica"));
         Array.ForEach(nodes, node => node.Circuits.RegisterMessages(typeof(Raft).Assembly));
         if (detours)
             Array.ForEach(nodes, node => node.Circuits.SetMembership(1, known.Keys));
         foreach (var (node, replica) in nodes.Zip(replicas))
         {
-            var peers = await Task.WhenAll(nodes.Where(other => other != node).Select(other => FindAsync(node, other, overCircuits)));
+            var peers = await Task.WhenAll(
+                nodes.Where(other => other != node).Select(other => FindAsync(node, other, overCircuits)));
             replica.Tell(new Start(peers));
         }
         return (nodes, replicas);
@@ -104,9 +113,10 @@ public sealed class PlainProtocolTests : RemoteNetworkTest
         return from.Circuits.GetActor(to.System.Name);
     }
 
-    private static Task<bool[]> SetAsync(RemoteNode node, RemoteNode[] others, ThrottleMode mode) => Task.WhenAll(others.Select(other =>
-        ((IRemoteActorRefProvider)((ExtendedActorSystem)node.System).Provider).Transport.ManagementCommand(
-            new SetThrottle(other.Address.WithProtocol("akka"), ThrottleTransportAdapter.Direction.Both, mode))));
+    private static Task<bool[]> SetAsync(RemoteNode node, RemoteNode[] others, ThrottleMode mode) =>
+        Task.WhenAll(others.Select(other =>
+            ((IRemoteActorRefProvider)((ExtendedActorSystem)node.System).Provider).Transport.ManagementCommand(
+                new SetThrottle(other.Address.WithProtocol("akka"), ThrottleTransportAdapter.Direction.Both, mode))));
 
     private static async Task<string[]> ReadAsync(IActorRef replica) =>
         [.. (await replica.Ask<LogContents>(new GetLog(), Wait)).Entries.Select(entry => entry.Value).OfType<string>()];
@@ -114,7 +124,8 @@ public sealed class PlainProtocolTests : RemoteNetworkTest
     private Task ElectAsync(IActorRef replica)
     {
         replica.Tell(new StandAfter(TimeSpan.Zero, Term: 0));
-        return AwaitAssertAsync(async () => Assert.Equal(1, (await replica.Ask<LogContents>(new GetLog(), Wait)).CommitIndex), Wait);
+        return AwaitAssertAsync(
+            async () => Assert.Equal(1, (await replica.Ask<LogContents>(new GetLog(), Wait)).CommitIndex), Wait);
     }
 
     private Task AwaitLogAsync(IActorRef replica, string[] expected) =>

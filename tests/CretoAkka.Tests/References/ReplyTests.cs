@@ -37,7 +37,8 @@ public sealed class ReplyTests : VirtualNetworkTest
         var (a, b) = Two(With(session => session with { TrustedPeers = true }));
         var peer = a.Circuits.GetActor(B);
 
-        foreach (var ours in (object[])[new Sent(B), new PeerRecovered(B), new Identify(1), new ActorIdentity(1, null), ReceiveTimeout.Instance])
+        foreach (var ours in (object[])
+            [new Sent(B), new PeerRecovered(B), new Identify(1), new ActorIdentity(1, null), ReceiveTimeout.Instance])
             peer.Tell(ours, ActorRefs.NoSender);
         peer.Tell(new GetState(B), peer);
         Pass();
@@ -139,7 +140,8 @@ public sealed class ReplyTests : VirtualNetworkTest
     public async Task An_ask_is_answered_after_stash_forward_and_pipe_and_a_failure_arrives_as_text()
     {
         var a = Network.Start("a", TestSettings.Of(Peer));
-        Network.Start("b", TestSettings.Of(Peer), replica: node => Props.Create(() => new Stashing(node.Circuits.GetActor(C))));
+        Network.Start(
+            "b", TestSettings.Of(Peer), replica: node => Props.Create(() => new Stashing(node.Circuits.GetActor(C))));
         Network.Start("c", TestSettings.Of(Peer), replica: _ => Props.Create(() => new Piping()));
         Network.Introduce();
 
@@ -148,7 +150,10 @@ public sealed class ReplyTests : VirtualNetworkTest
         Network.PassUntil(() => good.IsCompleted && bad.IsCompleted, TimeSpan.FromHours(1));
 
         Assert.Equal(6, await good);
-        Assert.StartsWith("DivideByZeroException: ", (await Assert.ThrowsAsync<PeerFailureException>(() => bad)).Message, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "DivideByZeroException: ",
+            (await Assert.ThrowsAsync<PeerFailureException>(() => bad)).Message,
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -202,7 +207,8 @@ public sealed class ReplyTests : VirtualNetworkTest
         });
         a.Circuits.ForceOpen(B);
 
-        var refused = await Assert.ThrowsAsync<CircuitOpenException>(() => Settled(a.Circuits.GetActor(B).Ask("normal", Wait)));
+        var refused = await Assert.ThrowsAsync<CircuitOpenException>(
+            () => Settled(a.Circuits.GetActor(B).Ask("normal", Wait)));
         var (critical, any) = (a.Circuits.GetActor(B).Ask("critical", Wait), a.Circuits.GetActor(B).Ask("any", Wait));
         Pass();
         Assert.Single(b.Received.Senders).Tell("of b", b.Replica);
@@ -218,7 +224,8 @@ public sealed class ReplyTests : VirtualNetworkTest
     {
         var (a, _) = Two();
 
-        var refused = await Assert.ThrowsAsync<MessageRefusedException>(() => Settled(a.Circuits.GetActor(B).Ask(new UriBuilder(), Wait)));
+        var refused = await Assert.ThrowsAsync<MessageRefusedException>(
+            () => Settled(a.Circuits.GetActor(B).Ask(new UriBuilder(), Wait)));
 
         Assert.Contains("System.UriBuilder cannot be sent", refused.Message, StringComparison.Ordinal);
     }
@@ -230,7 +237,8 @@ public sealed class ReplyTests : VirtualNetworkTest
         Quarantine(a, B);
 
         foreach (var traits in (MessageTraits[])[new(), new() { Substitutable = true }])
-            Assert.IsType<Queued>(await Settled(a.Circuits.Supervisor.Ask<IReply>(new Send(B, "vote", traits, Receipt: true), Wait)));
+            Assert.IsType<Queued>(
+                await Settled(a.Circuits.Supervisor.Ask<IReply>(new Send(B, "vote", traits, Receipt: true), Wait)));
         Pass();
         a.Circuits.ReleaseQuarantine(B);
 
@@ -255,7 +263,9 @@ public sealed class ReplyTests : VirtualNetworkTest
 
         Assert.Equal(["of b"], asker.Messages);
         Assert.Empty(a.Received.Messages);
-        Assert.Equal(["guessed", "of c"], dropped.Messages.Cast<Dropped>().Select(d => $"{d.Message}").Order(StringComparer.Ordinal));
+        Assert.Equal(
+            ["guessed", "of c"],
+            dropped.Messages.Cast<Dropped>().Select(d => $"{d.Message}").Order(StringComparer.Ordinal));
     }
 
     [Fact]
@@ -263,7 +273,8 @@ public sealed class ReplyTests : VirtualNetworkTest
     {
         var (a, b, c) = Three();
         RecordingRef[] askers = [new(a.System), new(a.System)];
-        b.Circuits.DeclareTraits<int>(version => new() { SupersedeKey = "state", Version = version, Substitutable = true });
+        b.Circuits.DeclareTraits<int>(
+            version => new() { SupersedeKey = "state", Version = version, Substitutable = true });
         Array.ForEach(askers, asker => a.Circuits.GetActor(B).Tell("question", asker));
         Pass();
         b.Circuits.ForceOpen(A);
@@ -344,7 +355,10 @@ public sealed class ReplyTests : VirtualNetworkTest
         Pass();
 
         Assert.False(AkkaInternals.LiveActor.HasStopped(circuit));
-        Assert.Contains($"A {how} does not reach a: An actor of a peer cannot be stopped", Assert.Single(b.Warnings), StringComparison.Ordinal);
+        Assert.Contains(
+            $"A {how} does not reach a: An actor of a peer cannot be stopped",
+            Assert.Single(b.Warnings),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -363,10 +377,13 @@ public sealed class ReplyTests : VirtualNetworkTest
         Assert.Equal("answer", await answer);
     }
 
-    private IEnumerable<Payload> Payloads(string node) => Network.LogOf<SessionProtocol.Frame>(node).SelectMany(frame => frame.What.Payloads);
+    private IEnumerable<Payload> Payloads(string node) =>
+        Network.LogOf<SessionProtocol.Frame>(node).SelectMany(frame => frame.What.Payloads);
 
     private static PeerRef SenderAt(VirtualNode node, ulong token) => PeerRef.SenderOf(
-        node.Circuits.Find(A)!, new((ExtendedActorSystem)node.System, maxBytes: 1000), new(node.System, new(node.Time), _ => { }),
+        node.Circuits.Find(A)!,
+        new((ExtendedActorSystem)node.System, maxBytes: 1000),
+        new(node.System, new(node.Time), _ => { }),
         token, isAsk: false, isProven: false);
 
     private void Pass() => Network.Pass(Ms(500));

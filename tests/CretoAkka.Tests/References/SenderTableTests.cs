@@ -78,7 +78,8 @@ public sealed class SenderTableTests : TestKit
     [Fact]
     public void Any_manifest_is_an_envelope_or_none() =>
         Gen.OneOf(Gen.String[0, 60], Gen.String[Gen.Char["AZaz09-_= \n"], 38, 44]).Seeded().Sample(
-            manifest => RouteEnvelope.Read(manifest) is not { } read || read.Manifest == manifest[40..], iter: RandomRuns.Of(2_000));
+            manifest => RouteEnvelope.Read(manifest) is not { } read || read.Manifest == manifest[40..],
+            iter: RandomRuns.Of(2_000));
 
     private PeerRef Forwarded(ulong token, bool isAsk) =>
         PeerRef.SenderOf(_gate, _codec, new(Sys, new(TimeProvider.System), _ => { }), token, isAsk, isProven: false);

@@ -119,7 +119,8 @@ public sealed class RelayTests : VirtualNetworkTest
         var (_, b, c) = Mesh();
         var inner = Written(c, "vote");
         var serializer = c.System.Serialization.FindSerializerFor(inner);
-        c.Circuits.Send(B, new RelayedMessage("a", 7, "b", new(0, serializer.Identifier, "R", serializer.ToBinary(inner))));
+        c.Circuits.Send(
+            B, new RelayedMessage("a", 7, "b", new(0, serializer.Identifier, "R", serializer.ToBinary(inner))));
         Network.Pass(Ms(300));
         Assert.Empty(b.Received.Messages);
     }
@@ -228,7 +229,8 @@ public sealed class RelayTests : VirtualNetworkTest
     private (VirtualNode A, VirtualNode B, VirtualNode C) Mesh()
     {
         var settings = TestSettings.Of(Peer);
-        VirtualNode[] nodes = [Network.Start("a", settings), Network.Start("b", settings), Network.Start("c", settings)];
+        VirtualNode[] nodes =
+            [Network.Start("a", settings), Network.Start("b", settings), Network.Start("c", settings)];
         foreach (var node in nodes)
             foreach (var other in nodes.Where(n => n != node))
                 node.Circuits.AddPeer(other.Name, VirtualNode.AddressOf(other.Name));

@@ -35,7 +35,10 @@ public sealed class AnsweringNameTests : RemoteNetworkTest
         Assert.Equal("node2", await Two.Ask<string>("who", Wait));
 
         Assert.Equal(["node-2"], _one.Circuits.GetPeers().Select(peer => peer.Peer.Value));
-        Assert.Contains($"group@127.0.0.1:{other.Port} calls itself node2, but was added as node-2", Assert.Single(WarningsOf("node2")), StringComparison.Ordinal);
+        Assert.Contains(
+            $"group@127.0.0.1:{other.Port} calls itself node2, but was added as node-2",
+            Assert.Single(WarningsOf("node2")),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -48,7 +51,10 @@ public sealed class AnsweringNameTests : RemoteNetworkTest
         _one.Circuits.UpdatePeer("node-2", Echo("node-2").AddressOf("echo"));
 
         waiting.ExpectMsg("node-2", Wait);
-        Assert.Contains($"the node at its address group@127.0.0.1:{three.Port} is node-3", Assert.Single(WarningsOf("node-3")), StringComparison.Ordinal);
+        Assert.Contains(
+            $"the node at its address group@127.0.0.1:{three.Port} is node-3",
+            Assert.Single(WarningsOf("node-3")),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -84,9 +90,14 @@ public sealed class AnsweringNameTests : RemoteNetworkTest
         _one.Circuits.AddPeer("node-2", three.AddressOf("echo"));
         Two.Tell("who");
 
-        AwaitCondition(() => _one.Circuits.GetState("node-2") == CircuitState.Open && WarningsOf("is node-3").Any(), Wait, PollInterval);
+        AwaitCondition(
+            () => _one.Circuits.GetState("node-2") == CircuitState.Open && WarningsOf("is node-3").Any(),
+            Wait,
+            PollInterval);
 
-        Assert.Equal((false, 0), (_one.Circuits.GetMessages("node-2").IsEstablished, _one.Circuits.GetMessages("node-2").Ledger.Delivered));
+        Assert.Equal(
+            (false, 0),
+            (_one.Circuits.GetMessages("node-2").IsEstablished, _one.Circuits.GetMessages("node-2").Ledger.Delivered));
     }
 
     [Fact]
@@ -96,7 +107,10 @@ public sealed class AnsweringNameTests : RemoteNetworkTest
         _one.Circuits.AddPeer("node-3", Node("elsewhere").AddressOf("echo"));
         _one.Circuits.AddPeer("node-2", three.AddressOf("echo"));
         Two.Tell("who");
-        AwaitCondition(() => _one.Circuits.GetState("node-2") == CircuitState.Open && WarningsOf("is node-3").Any(), Wait, PollInterval);
+        AwaitCondition(
+            () => _one.Circuits.GetState("node-2") == CircuitState.Open && WarningsOf("is node-3").Any(),
+            Wait,
+            PollInterval);
 
         _one.Circuits.UpdatePeer("node-3", three.AddressOf("echo"));
         _one.Circuits.Reset("node-3");
@@ -128,7 +142,10 @@ public sealed class AnsweringNameTests : RemoteNetworkTest
         Assert.Equal("node-2", await Two.Ask<string>("who", Wait));
         await two.System.Terminate();
         var three = Echo("node-3", port);
-        AwaitCondition(() => WarningsOf("is node-3").Any() && _one.Circuits.GetState("node-2") != CircuitState.Closed, Wait, PollInterval);
+        AwaitCondition(
+            () => WarningsOf("is node-3").Any() && _one.Circuits.GetState("node-2") != CircuitState.Closed,
+            Wait,
+            PollInterval);
         return three;
     }
 

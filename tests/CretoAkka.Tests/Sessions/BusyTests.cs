@@ -34,7 +34,8 @@ public sealed class BusyTests : VirtualNetworkTest
         var (a, _) = Joined();
         Quarantine(a, B);
         Send(a, 900);
-        var circuit = await Settled(a.System.ActorSelection("/user/creto/circuit-b-1").ResolveOne(TimeSpan.FromSeconds(20)));
+        var circuit = await Settled(
+            a.System.ActorSelection("/user/creto/circuit-b-1").ResolveOne(TimeSpan.FromSeconds(20)));
         a.Circuits.RemovePeer(B);
         await Settled(circuit.WatchAsync());
         Assert.Equal([true, false], a.EventsOf<PeerBusy>().Select(e => e.IsBusy));

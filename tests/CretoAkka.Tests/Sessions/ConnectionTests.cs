@@ -177,7 +177,8 @@ public sealed class ConnectionTests : IDisposable
         Send(0, 1);
         PassUntil(() => _b.Received.Count == 1);
         var serializer = new CretoSerializer((ExtendedActorSystem)_a.System);
-        var sent = _toB.Frames.Select(f => serializer.FromBinary(f[(1 + f[0])..], Encoding.ASCII.GetString(f, 1, f[0])));
+        var sent = _toB.Frames.Select(
+            f => serializer.FromBinary(f[(1 + f[0])..], Encoding.ASCII.GetString(f, 1, f[0])));
         var wrongKey = new SessionKey(new byte[32]);
         var ack = new Acknowledged("c", new(sent.OfType<Frame>().Last().Nonce, 0, 0, 0, [], [])) { Key = wrongKey };
         var forged = new Frame("c", 1, 1, 0, 0, "", []) { Key = wrongKey, Ack = ack };
@@ -187,7 +188,8 @@ public sealed class ConnectionTests : IDisposable
         for (var second = 0; second < 20; second++)
         {
             Pass(TimeSpan.FromSeconds(1));
-            _a.Circuits.Receive("c", [(byte)manifest.Length, .. Encoding.ASCII.GetBytes(manifest), .. serializer.ToBinary(forged)]);
+            _a.Circuits.Receive(
+                "c", [(byte)manifest.Length, .. Encoding.ASCII.GetBytes(manifest), .. serializer.ToBinary(forged)]);
         }
 
         Assert.True(_toB.IsAskedToClose);

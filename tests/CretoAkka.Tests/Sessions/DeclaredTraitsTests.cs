@@ -50,7 +50,9 @@ public sealed class DeclaredTraitsTests : VirtualNetworkTest
         Network.Settle();
 
         Assert.Equal(
-            [new Rejected(B, $"The function for the traits of a {TypeNames.Of(typeof(Alarm))} failed: no alarms", null)], receipts.Messages);
+            [new Rejected(
+                B, $"The function for the traits of a {TypeNames.Of(typeof(Alarm))} failed: no alarms", null)],
+            receipts.Messages);
         Assert.Empty(a.Errors);
     }
 

@@ -96,7 +96,8 @@ public sealed class DisplacedSessionTests : RemoteNetworkTest
     [InlineData(false, false)]
     [InlineData(true, false)]
     [InlineData(true, true)]
-    public void A_process_is_heard_again_after_too_many_others_of_its_name_have_displaced_its_session(bool hasKeys, bool detours)
+    public void A_process_is_heard_again_after_too_many_others_of_its_name_have_displaced_its_session(
+        bool hasKeys, bool detours)
     {
         var (target, twins) = Twins(PeerSessions.MaxDisplaced + 2, hasKeys, detours);
         twins[1..].ForEach(twin => Shutdown(twin.System));
@@ -111,7 +112,9 @@ public sealed class DisplacedSessionTests : RemoteNetworkTest
     {
         var server = Node("a", by: hasKeys ? AuthenticNetworkTest.Of("a") : null);
         var target = CreateTestProbe(server, "target");
-        var twins = Enumerable.Range(0, count).Select(_ => Node("b", by: hasKeys ? AuthenticNetworkTest.Of("b") : null, detours: detours)).ToList();
+        var twins = Enumerable.Range(0, count)
+            .Select(_ => Node("b", by: hasKeys ? AuthenticNetworkTest.Of("b") : null, detours: detours))
+            .ToList();
         foreach (var twin in twins)
         {
             twin.Circuits.AddPeer("a", server.AddressOf("target"));

@@ -32,7 +32,8 @@ public sealed class DuplicateNodeNameTests : RemoteNetworkTest
             var name = target.ExpectMsg<string>(TimeSpan.FromSeconds(20));
             Assert.Equal(name, PeerCircuits.PeerOf(target.LastSender));
         }
-        Assert.Equal(senders.Keys.ToHashSet(), receiver.Circuits.GetPeers().Select(peer => peer.Peer.Value).ToHashSet());
+        Assert.Equal(
+            senders.Keys.ToHashSet(), receiver.Circuits.GetPeers().Select(peer => peer.Peer.Value).ToHashSet());
     }
 
     [Fact]

@@ -84,7 +84,9 @@ public sealed class HintTests : VirtualNetworkTest
         Publish(a, "disassociated", There);
         Network.Pass(Ms(200));
 
-        Assert.Equal((CircuitState.Open, TransitionCause.ConnectionLost), (a.Circuits.GetState(B), a.Circuits.GetStats(B).Cause));
+        Assert.Equal(
+            (CircuitState.Open, TransitionCause.ConnectionLost),
+            (a.Circuits.GetState(B), a.Circuits.GetStats(B).Cause));
     }
 
     [Fact]

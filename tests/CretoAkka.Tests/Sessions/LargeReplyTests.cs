@@ -77,7 +77,8 @@ public sealed class LargeReplyTests
         Assert.Equal((true, 1), (answer.IsCompletedSuccessfully, starts));
     }
 
-    private static (VirtualNode A, Task<object> Answer) AskBehindUnconfirmed(VirtualNetwork network, int jobs, TimeSpan latency)
+    private static (VirtualNode A, Task<object> Answer) AskBehindUnconfirmed(
+        VirtualNetwork network, int jobs, TimeSpan latency)
     {
         var (a, b) = (network.Start("a"), network.Start("b"));
         network.Wire("a", "b").Latency = network.Wire("b", "a").Latency = latency;

@@ -106,8 +106,10 @@ public sealed class LostMessageTests : VirtualNetworkTest
         Quarantine(a, B);
         for (var i = 1; i <= 3; i++)
             a.Circuits.Send(B, i);
-        a.Circuits.Send(B, "old", new MessageTraits { Class = MessageClass.Critical, SupersedeKey = "view", Version = 1 });
-        a.Circuits.Send(B, "new", new MessageTraits { Class = MessageClass.Critical, SupersedeKey = "view", Version = 2 });
+        a.Circuits.Send(
+            B, "old", new MessageTraits { Class = MessageClass.Critical, SupersedeKey = "view", Version = 1 });
+        a.Circuits.Send(
+            B, "new", new MessageTraits { Class = MessageClass.Critical, SupersedeKey = "view", Version = 2 });
         Network.Settle();
         Assert.Equal(
             (1, "The queue of b was full (see creto.circuit-breaker.fallback). The oldest messages were dropped, those"
@@ -178,7 +180,8 @@ public sealed class LostMessageTests : VirtualNetworkTest
         Assert.Equal(
             [
                 new Queued(B, 1, Ms(500)), new Queued(B, 2, TimeSpan.FromSeconds(300)),
-                new MessageEnded(B, "short", PendingOutcome.Expired), new MessageEnded(B, "vote", PendingOutcome.Delivered),
+                new MessageEnded(B, "short", PendingOutcome.Expired),
+                new MessageEnded(B, "vote", PendingOutcome.Delivered),
             ],
             receipts.Messages);
     }

@@ -26,6 +26,9 @@ public sealed class MovedPeerTests : VirtualNetworkTest
         Network.Pass(Ms(500));
 
         Assert.False(a.Circuits.GetMessages(B).IsEstablished);
-        Assert.Contains("is other", Assert.Single(a.Warnings, warning => warning.Contains("other", StringComparison.Ordinal)), StringComparison.Ordinal);
+        Assert.Contains(
+            "is other",
+            Assert.Single(a.Warnings, warning => warning.Contains("other", StringComparison.Ordinal)),
+            StringComparison.Ordinal);
     }
 }

@@ -110,7 +110,9 @@ public sealed class ReceiptTests : VirtualNetworkTest
     {
         var (a, _) = Joined();
         Assert.Contains(
-            $"call RegisterMessage<{TypeNames.Of(typeof(Unregistered))}>() on all nodes.", Refusal(a, new Unregistered(1)), StringComparison.Ordinal);
+            $"call RegisterMessage<{TypeNames.Of(typeof(Unregistered))}>() on all nodes.",
+            Refusal(a, new Unregistered(1)),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -144,7 +146,8 @@ public sealed class ReceiptTests : VirtualNetworkTest
         a.Circuits.AddPeer(B, VirtualNode.AddressOf("b"));
         Network.Settle();
         Assert.Equal(
-            "Peer 'c' cannot be added: the limit creto.circuit-breaker.max-peers = 1 is reached.", Refusal(a, 1, peer: "c"));
+            "Peer 'c' cannot be added: the limit creto.circuit-breaker.max-peers = 1 is reached.",
+            Refusal(a, 1, peer: "c"));
     }
 
     [Fact]
@@ -152,7 +155,8 @@ public sealed class ReceiptTests : VirtualNetworkTest
     public async Task A_message_behind_the_removal_of_its_peer_is_refused_and_is_no_dead_letter()
     {
         var (a, _) = Joined();
-        var circuit = await Settled(a.System.ActorSelection("/user/creto/circuit-b-1").ResolveOne(TimeSpan.FromSeconds(20)));
+        var circuit = await Settled(
+            a.System.ActorSelection("/user/creto/circuit-b-1").ResolveOne(TimeSpan.FromSeconds(20)));
         var receipts = new RecordingRef(a.System);
         circuit.Tell(CircuitActor.Leave.Instance);
         circuit.Tell(new Send(B, 1, null, Receipt: true), receipts);

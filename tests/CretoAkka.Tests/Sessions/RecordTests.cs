@@ -49,7 +49,10 @@ public sealed class RecordTests : VirtualNetworkTest
         Network.Pass(Ms(500));
 
         var reason = Assert.IsType<Rejected>(Assert.Single(receipts.Messages)).Reason;
-        Assert.StartsWith($"{TypeNames.Of(typeof(Vote))} cannot be sent, because a registration is missing", reason, StringComparison.Ordinal);
+        Assert.StartsWith(
+            $"{TypeNames.Of(typeof(Vote))} cannot be sent, because a registration is missing",
+            reason,
+            StringComparison.Ordinal);
         Assert.Equal([$"A Vote does not reach b: {reason}"], a.Warnings);
         Assert.Empty(b.Received.Messages);
     }
@@ -114,7 +117,8 @@ public sealed class RecordTests : VirtualNetworkTest
         a.Circuits.Supervisor.Tell(new Send(B, new Vote(0, 2), Receipt: true), receipts);
         Network.Pass(Ms(500));
 
-        const string Reason = "b runs an older version of CretoAkka, which needs a serializer for each message. Upgrade it,"
+        const string Reason =
+            "b runs an older version of CretoAkka, which needs a serializer for each message. Upgrade it,"
             + " or name a serializer in akka.actor.serialization-bindings on both nodes.";
         Assert.Equal(Reason, Assert.IsType<Rejected>(Assert.Single(receipts.Messages)).Reason);
         Assert.Equal([$"A Vote does not reach b: {Reason}"], a.Warnings);

@@ -51,7 +51,8 @@ public class RemoteFilterTests : RemoteNetworkTest
 
         provider.ResolveActorRef(a.AddressOf("hidden")).Tell("unheard");
         var byPath = await b.System.ActorSelection(a.AddressOf("echo")).Ask<string>("one", TimeSpan.FromSeconds(20));
-        var byReference = await provider.ResolveActorRef(a.AddressOf("echo")).Ask<string>("two", TimeSpan.FromSeconds(20));
+        var byReference = await provider.ResolveActorRef(a.AddressOf("echo"))
+            .Ask<string>("two", TimeSpan.FromSeconds(20));
 
         Assert.Equal(("one", "two"), (byPath, byReference));
         Assert.False(hidden.HasMessages);
@@ -85,7 +86,8 @@ public class RemoteFilterTests : RemoteNetworkTest
 
         Assert.Null(rules.WhyRefused(Message(temp, Field(2, good))));
         Assert.Contains("names a type", rules.WhyRefused(Message(temp, Field(2, bad))), Is);
-        Assert.Contains("names a type", rules.WhyRefused(Message(temp, Field(2, [.. Field(1, Field(1, bad)), 0x10, 6]))), Is);
+        Assert.Contains(
+            "names a type", rules.WhyRefused(Message(temp, Field(2, [.. Field(1, Field(1, bad)), 0x10, 6]))), Is);
         Assert.Contains("serializer 4711 ", rules.WhyRefused(Message(temp, Field(2, Payload(4711)))), Is);
     }
 
@@ -111,7 +113,8 @@ public class RemoteFilterTests : RemoteNetworkTest
 
     private static StringComparison Is => StringComparison.Ordinal;
 
-    private static byte[] Message(params byte[][] envelope) => Field(1, Field(2, envelope.SelectMany(field => field).ToArray()));
+    private static byte[] Message(params byte[][] envelope) =>
+        Field(1, Field(2, envelope.SelectMany(field => field).ToArray()));
 
     private static byte[] Payload(int serializer) => [.. Field(1, "text"u8), .. Write(output =>
     {

@@ -61,7 +61,9 @@ public sealed class RemoteSessionTests : RemoteNetworkTest
         var manifest = Akka.Serialization.Serialization.ManifestFor(serializer, wrapped);
         var bytes = serializer.ToBinary(wrapped);
 
-        Assert.Equal(wrapped.Status, ((Status.Success)system.Serialization.Deserialize(bytes, serializer.Identifier, manifest)).Status);
+        Assert.Equal(
+            wrapped.Status,
+            ((Status.Success)system.Serialization.Deserialize(bytes, serializer.Identifier, manifest)).Status);
         Assert.Null(codec.Read(new(1, serializer.Identifier, manifest, bytes)));
         Assert.False(codec.TryWrite(wrapped, isPlain: false, out _, out _));
         foreach (var plain in new object[] { "text", 1, 2L, new byte[] { 3 } })

@@ -25,7 +25,8 @@ public sealed class RevokedMessageTests : IDisposable
     [InlineData(MessageClass.Bulk, 1_800_000, "")]
     [InlineData(MessageClass.Normal, 200_000, "creto.session.keep-alive = 20s")]
     [Trait("Category", "Long")]
-    public void A_message_that_loses_its_memory_starts_again_and_keeps_its_order(MessageClass of, int cutAtByte, string hocon)
+    public void A_message_that_loses_its_memory_starts_again_and_keeps_its_order(
+        MessageClass of, int cutAtByte, string hocon)
     {
         var (first, second) = Start(hocon);
         var wire = _network.Wire("a", "b");
@@ -106,7 +107,8 @@ public sealed class RevokedMessageTests : IDisposable
 
     private (PeerCircuits First, PeerCircuits Second) Start(string hocon)
     {
-        _network.Start("b", hocon: "creto.circuit-breaker.fallback.max-total-bytes = 3MiB\ncreto.session.max-message-size = 3MiB");
+        _network.Start(
+            "b", hocon: "creto.circuit-breaker.fallback.max-total-bytes = 3MiB\ncreto.session.max-message-size = 3MiB");
         var senders = (_network.Start("a", hocon: hocon).Circuits, _network.Start("c", hocon: hocon).Circuits);
         _network.Introduce();
         _network.Pass(TimeSpan.FromSeconds(3));

@@ -19,11 +19,13 @@ public sealed class RidingAckTests : AuthenticNetworkTest
     private bool IsAcknowledged => _a.Circuits.GetMessages(B).Outstanding == 0;
 
     // The messages that b has sent since the request.
-    private IEnumerable<string> Answers => Network.Log.Skip(_logged).Where(entry => entry is { Node: "b", To: not null }).Select(entry => entry.What switch
-    {
-        Frame { Ack: not null } => "frame with ack",
-        var other => other is Acknowledged ? "ack" : other.GetType().Name.ToLowerInvariant(),
-    });
+    private IEnumerable<string> Answers => Network.Log.Skip(_logged)
+        .Where(entry => entry is { Node: "b", To: not null })
+        .Select(entry => entry.What switch
+        {
+            Frame { Ack: not null } => "frame with ack",
+            var other => other is Acknowledged ? "ack" : other.GetType().Name.ToLowerInvariant(),
+        });
 
     [Theory]
     [InlineData(false)]
@@ -78,7 +80,8 @@ public sealed class RidingAckTests : AuthenticNetworkTest
     [InlineData(false, 32_750, false)]
     [InlineData(true, 1300, true)]
     [InlineData(true, 1400, false)]
-    public void An_acknowledgement_leaves_ahead_of_a_full_frame_and_the_answer_to_a_marker_ahead_of_more_than_a_packet(bool isMarked, int bytes, bool rides)
+    public void An_acknowledgement_leaves_ahead_of_a_full_frame_and_the_answer_to_a_marker_ahead_of_more_than_a_packet(
+        bool isMarked, int bytes, bool rides)
     {
         Request();
         if (Last<Frame>("a").Marker > 0 != isMarked)
@@ -141,7 +144,9 @@ public sealed class RidingAckTests : AuthenticNetworkTest
         Request(withKeys);
         Change(frame => frame.Ack is not Acknowledged ack ? frame : frame with
         {
-            Ack = withKeys ? ack with { Key = Guessed } : ack with { Acknowledgement = ack.Acknowledgement with { Nonce = 7 } },
+            Ack = withKeys
+                ? ack with { Key = Guessed }
+                : ack with { Acknowledgement = ack.Acknowledgement with { Nonce = 7 } },
         });
         _b.Circuits.Send(A, "reply");
         Network.Pass(Ms(10));
@@ -197,7 +202,8 @@ public sealed class RidingAckTests : AuthenticNetworkTest
     [Theory]
     [InlineData(300, 3.0)] // Longer than the marker interval, as heartbeats are with the default settings.
     [InlineData(20, 2.0)]
-    public void A_request_and_its_reply_need_at_most_one_more_frame_and_none_if_the_next_request_follows_soon(int period, double frames)
+    public void A_request_and_its_reply_need_at_most_one_more_frame_and_none_if_the_next_request_follows_soon(
+        int period, double frames)
     {
         Request();
         _b.Circuits.Send(A, "reply");
@@ -221,7 +227,8 @@ public sealed class RidingAckTests : AuthenticNetworkTest
         Assert.Equal(frames, Network.Log.Skip(_logged).Count(entry => entry.To is not null) / 40.0);
     }
 
-    private void Change(Func<Frame, Frame> change) => Network.Wire("b", "a").Carries = m => [m is Frame frame ? change(frame) : m];
+    private void Change(Func<Frame, Frame> change) =>
+        Network.Wire("b", "a").Carries = m => [m is Frame frame ? change(frame) : m];
 
     private void Request(bool withKeys = false)
     {

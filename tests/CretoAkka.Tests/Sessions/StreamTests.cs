@@ -85,7 +85,8 @@ public sealed class StreamTests : VirtualNetworkTest
         Network.Pass(Ms(20_000), () =>
         {
             a.Circuits.Reset(B);
-            a.Circuits.Send(B, new byte[sizes.Next(20) == 0 ? 200_000 : 10], new() { Class = (MessageClass)sizes.Next(-1, 2) });
+            a.Circuits.Send(
+                B, new byte[sizes.Next(20) == 0 ? 200_000 : 10], new() { Class = (MessageClass)sizes.Next(-1, 2) });
         });
 
         Assert.Empty(a.Errors.Concat(b.Errors));

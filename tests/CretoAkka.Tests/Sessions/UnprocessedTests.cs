@@ -22,7 +22,8 @@ public class UnprocessedTests
         var numbers = new Core.Streams.DeliveryProgress();
         var unprocessed = new Unprocessed(numbers, first: 1, maxOpen: 3);
 
-        long?[] given = [numbers.NextNumber(1), unprocessed.Add(1, 10), unprocessed.NextNumber(), numbers.NextNumber(1)];
+        long?[] given =
+            [numbers.NextNumber(1), unprocessed.Add(1, 10), unprocessed.NextNumber(), numbers.NextNumber(1)];
 
         Assert.Equal([1, 2, 3, 4], given);
     }

@@ -148,7 +148,9 @@ public sealed class WindowTests : VirtualNetworkTest
             a.Circuits.Send(B, new byte[10_000]);
         var most = 0;
         Network.PassUntil(
-            () => b.Received.Messages.Count == 400, 4 * T, () => most = Math.Max(most, a.Circuits.GetMessages(B).Outstanding));
+            () => b.Received.Messages.Count == 400,
+            4 * T,
+            () => most = Math.Max(most, a.Circuits.GetMessages(B).Outstanding));
 
         Assert.InRange(most, messages - 4, messages);
     }

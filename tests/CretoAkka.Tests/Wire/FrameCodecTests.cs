@@ -4,7 +4,9 @@ using Proto = CretoAkka.Wire.Proto;
 
 namespace CretoAkka.Tests.Wire;
 
-/// <summary>Compares the codecs of frames and acknowledgements with the code that is generated from creto.proto.</summary>
+/// <summary>
+/// Compares the codecs of frames and acknowledgements with the code that is generated from creto.proto.
+/// </summary>
 [Trait("Decision", "D18")]
 public sealed class FrameCodecTests
 {
@@ -29,7 +31,8 @@ public sealed class FrameCodecTests
     {
         byte[] payload = [0x22, 1, 7, 0x08, 1, .. NextVersion.Field, 0x08, 2];
         for (var i = 0; i < 200; i++)
-            AssertSameMeaning([0x3A, (byte)payload.Length, .. payload, .. AnyFrame(), .. NextVersion.Field, .. AnyFrame()]);
+            AssertSameMeaning(
+                [0x3A, (byte)payload.Length, .. payload, .. AnyFrame(), .. NextVersion.Field, .. AnyFrame()]);
     }
 
     [Fact]
@@ -141,7 +144,10 @@ public sealed class FrameCodecTests
         Received = AnyNumber(),
         Through = AnyNumber(),
         Deferral = (int)AnyNumber(),
-        Exceptions = { Some(() => new Proto.StatusRange { First = AnyNumber(), Last = AnyNumber(), Status = (int)AnyNumber() }) },
+        Exceptions =
+        {
+            Some(() => new Proto.StatusRange { First = AnyNumber(), Last = AnyNumber(), Status = (int)AnyNumber() })
+        },
     };
 
     private Proto.Range AnyRange() => new() { First = AnyNumber(), Last = AnyNumber() };

@@ -88,10 +88,12 @@ public class GoldenBytesTests
             new Frame("a", 5, 3, 0, 4, "/user/r", [])
             {
                 Position = new(MessageClass.Normal, 0, default) { Ack = AckRequest.Delayed },
-                Ack = new Acknowledged("a", new Acknowledgement(6, 3, 2, 0, [], []) { Delay = TimeSpan.FromMilliseconds(15) }),
+                Ack = new Acknowledged(
+                    "a", new Acknowledgement(6, 3, 2, 0, [], []) { Delay = TimeSpan.FromMilliseconds(15) }),
             },
             "F",
-            "0801" + "120161" + "190500000000000000" + "2804" + "32072F757365722F72" + "820102" + "4801" + "410300000000000000"
+            "0801" + "120161" + "190500000000000000" + "2804" + "32072F757365722F72" + "820102" + "4801"
+            + "410300000000000000"
             + "8A011C" + "0801" + "120161" + "190600000000000000" + "210300000000000000" + "2802" + "689875"),
         ["stranger"] = (new UnknownSession("b", 5, 3), "S",
             "0801" + "120162" + "190500000000000000" + "210300000000000000"),
@@ -100,8 +102,8 @@ public class GoldenBytesTests
     // Types that are only deserialized, and one that always has a MAC: see GoldenProofsTests.
     private static readonly Type[] ReadOnly =
     [
-        typeof(Unknown), typeof(AuthenticatedFrame), typeof(AuthenticatedAcknowledged), typeof(AuthenticatedPrimaryReport),
-        typeof(PrimaryReport), typeof(AuthenticatedDetoured),
+        typeof(Unknown), typeof(AuthenticatedFrame), typeof(AuthenticatedAcknowledged),
+        typeof(AuthenticatedPrimaryReport), typeof(PrimaryReport), typeof(AuthenticatedDetoured),
     ];
 
     public static TheoryData<string> Names => [.. Golden.Keys];
@@ -169,7 +171,8 @@ public class GoldenBytesTests
     public void A_relayed_message_matches_its_golden_bytes()
     {
         var message = new RelayedMessage("a", 5, "b", new(0, 17, "M", new byte[] { 0xAB }));
-        const string Bytes = "0801" + "120161" + "190500000000000000" + "220162" + "2A08" + "1011" + "1A014D" + "2201AB";
+        const string Bytes =
+            "0801" + "120161" + "190500000000000000" + "220162" + "2A08" + "1011" + "1A014D" + "2201AB";
 
         Assert.Equal(("R", Bytes), (Serializer.Manifest(message), Convert.ToHexString(Serializer.ToBinary(message))));
         var read = (RelayedMessage)Serializer.FromBinary(Convert.FromHexString(Bytes + "C00C2A"), "R");

@@ -127,7 +127,9 @@ public class GoldenProofsTests
     {
         var report = new PrimaryReport("a", 5, 7, "b", 9, IsWithdrawn: false);
 
-        Assert.Equal(("P", "0801" + "120161" + "190500000000000000" + "2007" + "2A0162" + "310900000000000000"), Written(report));
+        Assert.Equal(
+            ("P", "0801" + "120161" + "190500000000000000" + "2007" + "2A0162" + "310900000000000000"),
+            Written(report));
         Assert.Equal(Written(report), Written(Serializer.FromBinary(Serializer.ToBinary(report), "P")));
         Assert.Equal(new Unknown("a"), Serializer.FromBinary(Serializer.ToBinary(report), "?"));
     }

@@ -46,7 +46,8 @@ public sealed class HostileBytesProperties : VirtualNetworkTest
 
     [Fact]
     public void Random_bytes_are_a_message_or_a_refusal_and_nothing_else() =>
-        Gen.Select(Manifests, Gen.Byte.Array[0, 200]).Seeded().Sample((manifest, bytes) => ReadOrRefuse(bytes, manifest),
+        Gen.Select(Manifests, Gen.Byte.Array[0, 200]).Seeded().Sample(
+            (manifest, bytes) => ReadOrRefuse(bytes, manifest),
             iter: RandomRuns.Of(20_000));
 
     [Fact]

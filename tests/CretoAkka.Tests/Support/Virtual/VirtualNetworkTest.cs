@@ -36,9 +36,11 @@ public abstract class VirtualNetworkTest : IDisposable
     }
 
     /// <summary>Drops the seed, for a test that is about threads. Call it before the first node starts.</summary>
-    protected void UseThreadPool() => Network = new() { Hocon = Network.Hocon, Authenticators = Network.Authenticators };
+    protected void UseThreadPool() =>
+        Network = new() { Hocon = Network.Hocon, Authenticators = Network.Authenticators };
 
-    protected void SetLatency(TimeSpan latency) => Network.Wire("a", "b").Latency = Network.Wire("b", "a").Latency = latency;
+    protected void SetLatency(TimeSpan latency) =>
+        Network.Wire("a", "b").Latency = Network.Wire("b", "a").Latency = latency;
 
     /// <summary>Runs the actors, so that a task that waits for them can be awaited.</summary>
     protected TTask Settled<TTask>(TTask task)
