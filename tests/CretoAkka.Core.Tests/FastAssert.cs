@@ -1,8 +1,8 @@
 namespace CretoAkka.Core.Tests;
 
 /// <summary>
-/// For checks that run millions of times. xunit inspects the types of its arguments at each call, so it is asked only
-/// for the message when values differ.
+/// Assertions for checks that run millions of times. xunit inspects the types of its arguments on each call, so these
+/// methods call it only when the values differ, to get its failure message.
 /// </summary>
 internal static class FastAssert
 {

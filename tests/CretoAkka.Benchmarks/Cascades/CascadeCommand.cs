@@ -42,7 +42,7 @@ internal static class CascadeCommand
         return 0;
     }
 
-    // The services mostly wait, so they run side by side and meet the same outage.
+    // The services mostly wait, so they run concurrently and share one outage.
     private static async Task<CascadeResult[]> Measure(TimeSpan length)
     {
         var outage = new Outage(Outage.Now + WarmUp, length);

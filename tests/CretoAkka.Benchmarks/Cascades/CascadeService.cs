@@ -50,7 +50,7 @@ internal sealed class CascadeService(CascadePlan plan, ActorSystem system)
                 _failing.Add(Accept(failing, arrival));
             }
             else
-                Task.WaitAll(healthy(), failing()); // These calls cannot pile up while the code is compiled.
+                Task.WaitAll(healthy(), failing()); // Warm up synchronously, so JIT delays cause no backlog.
             if (arrival >= plan.Outage.Start)
                 _maxThreads = Math.Max(_maxThreads, ThreadPool.ThreadCount);
         }
@@ -95,7 +95,7 @@ internal sealed class CascadeService(CascadePlan plan, ActorSystem system)
     }
 }
 
-/// <summary>How one service fared in one run.</summary>
+/// <summary>The results of one service in one run.</summary>
 /// <param name="FirstRefusal">From the start of the outage to the first refused call.</param>
 /// <param name="HealthyShare">The share of the healthy dependency's requests that were served in the outage.</param>
 /// <param name="Recovery">From the end of the outage until the failed dependency's requests are all served.</param>

@@ -14,7 +14,7 @@ internal sealed class MeasuredNode : IAsyncDisposable
     private static readonly Config Quiet =
         ConfigurationFactory.ParseString("akka.loglevel = ERROR\nakka.stdout-loglevel = ERROR");
 
-    /// <summary>Starts a node whose peers get only calls. Its limit on peers leaves room for more.</summary>
+    /// <summary>Starts a node whose peers are used only for calls. Its peer limit leaves room for more.</summary>
     public MeasuredNode(int peers = PeerCount, int maxPeers = 0)
     {
         var settings = CretoSettings.Reference with { MaxPeers = Math.Max(peers + Spare, maxPeers) };

@@ -11,7 +11,7 @@ internal static class PollyPeer
     /// <summary>Returns a circuit breaker around a timeout, configured like this library's defaults.</summary>
     public static ResiliencePipeline Closed() => Pipeline(TimeSpan.FromSeconds(30));
 
-    /// <summary>Returns such a pipeline with its circuit open for a day.</summary>
+    /// <summary>Returns the same kind of pipeline, with its circuit open for a day.</summary>
     public static ResiliencePipeline Open()
     {
         var pipeline = Pipeline(LongestBreak);

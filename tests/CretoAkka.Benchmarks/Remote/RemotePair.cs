@@ -90,7 +90,7 @@ internal sealed class RemotePair : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _sockets.ForEach(socket => socket.Dispose());
-        _receiver.EventStream.SetLogLevel((Akka.Event.LogLevel)int.MaxValue); // Akka logs the sender's end as an error.
+        _receiver.EventStream.SetLogLevel((Akka.Event.LogLevel)int.MaxValue); // Akka logs the sender's shutdown as an error.
         await _sender.Terminate();
         await _receiver.Terminate();
     }

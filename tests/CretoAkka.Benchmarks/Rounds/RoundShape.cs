@@ -2,7 +2,7 @@ using CretoAkka.Benchmarks.Ratios;
 
 namespace CretoAkka.Benchmarks.Rounds;
 
-/// <summary>Who sends to whom in a quorum round.</summary>
+/// <summary>The communication pattern of a quorum round.</summary>
 /// <param name="Name">The prefix of the names of its rows.</param>
 /// <param name="What">A description of the round.</param>
 /// <param name="Nodes">The number of nodes, each an actor system.</param>

@@ -31,7 +31,7 @@ public class CircuitAllocationTests
     private static void AssertAllocatesNothing(Played play, CircuitInput input)
     {
         var circuit = play.Circuit;
-        circuit.Step(input, play.Now, play.Policy); // makes the code ready to run
+        circuit.Step(input, play.Now, play.Policy); // Warm-up.
 
         var before = GC.GetAllocatedBytesForCurrentThread();
         for (var i = 0; i < 100; i++)

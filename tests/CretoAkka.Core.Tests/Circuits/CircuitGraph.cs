@@ -7,13 +7,13 @@ namespace CretoAkka.Core.Tests.Circuits;
 /// <summary>The graph of states, drawn from the executable specification, in Mermaid's notation.</summary>
 internal static class CircuitGraph
 {
-    /// <summary>Every change of position that can happen with these numbers, each labelled with its causes.</summary>
+    /// <summary>Draws every transition that is possible in a configuration, labelled with its causes.</summary>
     /// <param name="numbers">The configuration.</param>
-    /// <param name="automaticOnly">Leaves out what operators, evidence and settings do.</param>
+    /// <param name="automaticOnly">Omits transitions caused by operators, evidence and settings.</param>
     public static string Mermaid(SpecNumbers numbers, bool automaticOnly)
     {
         var causes = new SortedDictionary<(string From, string To), SortedSet<string>>();
-        var guard = new Lock(); // transitions are driven on several threads
+        var guard = new Lock(); // Transitions run on several threads.
         CircuitSpec.Of(numbers).ConformExhaustive(() => causes, (edges, step) =>
         {
             if (Changes(step, automaticOnly))

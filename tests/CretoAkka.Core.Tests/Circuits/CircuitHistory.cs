@@ -9,11 +9,11 @@ public enum Pause { None, Random, ToDeadline, JustBeforeDeadline, JustAfterDeadl
 /// <summary>The generated part of a step. The rest depends on the history so far.</summary>
 public sealed record HistoryStep(Happening What, Pause Pause, int Choice, bool Odd);
 
-/// <summary>A policy and what happens under it.</summary>
+/// <summary>A policy, and the steps to run under that policy.</summary>
 public sealed record CircuitHistory(CircuitPolicy Policy, HistoryStep[] Steps)
 {
-    // Naive steps reach half-open once in a hundred, and close again hardly ever: so there is foul weather, in which
-    // most fails, and fair weather, in which most succeeds and time goes by slowly.
+    // Uniformly random steps rarely reach half-open, and hardly ever close the circuit again. So histories mix two
+    // kinds of phase: in Foul, most calls fail; in Fair, most calls succeed and time passes slowly.
     private static readonly Gen<HistoryStep[]> Foul = Weather(succeed: 8, fail: 40, toDeadline: 20);
     private static readonly Gen<HistoryStep[]> Fair = Weather(succeed: 60, fail: 3, toDeadline: 5);
 

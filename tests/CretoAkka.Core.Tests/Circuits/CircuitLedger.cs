@@ -3,8 +3,8 @@ using CretoAkka.Core.Circuits;
 namespace CretoAkka.Core.Tests.Circuits;
 
 /// <summary>
-/// Books kept from the events alone: permits out, failures since the last success, successes of probes, trips. It
-/// knows no rule by which the circuit decides, only what must add up.
+/// Tracks outstanding permits, consecutive failures, successful probes and trips from the events alone. It checks
+/// invariants on these counts, and does not repeat the circuit's decision logic.
 /// </summary>
 internal sealed class CircuitLedger
 {
@@ -25,7 +25,7 @@ internal sealed class CircuitLedger
 
     public int StaleOutcomes { get; private set; }
 
-    /// <summary>Books a change that time alone made.</summary>
+    /// <summary>Records a transition that was caused by elapsed time.</summary>
     public void Elapsed(Circuit before, Circuit after)
     {
         Assert.Equal(before.Generation + 1, after.Generation);
@@ -36,7 +36,7 @@ internal sealed class CircuitLedger
         Changed(before, after, renewed: false);
     }
 
-    /// <summary>Books an event and what the circuit made of it, after time has changed what it changes.</summary>
+    /// <summary>Records an event and the circuit's response. Elapsed time must already be applied.</summary>
     public void Happened(HistoryEvent e, Circuit before, CircuitStep did, CircuitPolicy policy)
     {
         var after = did.Next;
@@ -97,7 +97,7 @@ internal sealed class CircuitLedger
         }
         if (e is { What: Happening.Fail, Source: OutcomeSource.Session }
             && before.State != CircuitState.Open && did.Next.State == CircuitState.Open)
-            _silent = true; // Until it closes.
+            _silent = true; // Stays set until the circuit closes.
         if (before.State == CircuitState.Closed && did.Next.State == CircuitState.Open)
             _openedByCalls = e is { What: Happening.Fail, Source: OutcomeSource.Calls };
         if (before.State == CircuitState.Closed && before.Mode != CircuitMode.Off)
@@ -133,7 +133,7 @@ internal sealed class CircuitLedger
         Assert.Equal(before.Generation + 1, after.Generation);
         _probes.Clear();
         _successfulProbes = 0;
-        if (!renewed) // which keeps failures and deadline
+        if (!renewed) // A renewal keeps the failures and the deadline.
         {
             _failures.Clear();
             _halfOpenEndsBy = _announcedAt = null;

@@ -2,7 +2,7 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Core.Tests.Circuits;
 
-/// <summary>What a process stores of a circuit for the next one.</summary>
+/// <summary>The state of a circuit that is persisted across process restarts.</summary>
 [Trait("Decision", "D19")]
 public class CircuitMemoryTests
 {

@@ -3,8 +3,8 @@ using CretoAkka.Core.Circuits;
 namespace CretoAkka.Core.Tests.Circuits;
 
 /// <summary>
-/// A second circuit, as dumb as can be: mutable, with one variable for each thing to remember, and with time that
-/// passes event by event. It agrees with the real one after every step or one of them is wrong.
+/// The reference model of a circuit. It is deliberately simple: it is mutable, has one variable for each fact, and
+/// advances time event by event. It must agree with the real circuit after every step.
 /// </summary>
 internal sealed class CircuitModel
 {
@@ -153,7 +153,7 @@ internal sealed class CircuitModel
         return CircuitReply.Recorded;
     }
 
-    // Deadlines and quiet periods one after the other, in the order in which they pass.
+    // Applies expired deadlines and quiet periods in chronological order.
     private void PassTime(TimeSpan now, CircuitPolicy policy)
     {
         while (true)
@@ -176,7 +176,7 @@ internal sealed class CircuitModel
     {
         if (State == CircuitState.HalfOpen)
         {
-            // Nothing failed: the trips stay as many, and the period as long.
+            // No probe failed, so the trip count and the open period stay the same.
             var trips = Trips;
             Trips = trips > 0 ? trips - 1 : 0;
             Trip(TransitionCause.HalfOpenExpired, at, policy);
@@ -218,7 +218,7 @@ internal sealed class CircuitModel
             return (CircuitReply.Recorded, default);
         CallFailures = SessionFailures = 0;
         if (Mode == CircuitMode.ObserveOnly)
-            _quietFrom += NextPeriod(policy); // It would have been open until then.
+            _quietFrom += NextPeriod(policy); // Quiet time starts when the open period would have ended.
         return (CircuitReply.Recorded, verdict);
     }
 

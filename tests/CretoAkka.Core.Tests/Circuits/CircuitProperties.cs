@@ -87,7 +87,7 @@ public class CircuitProperties
         foreach (var step in history.Steps)
             circuit = Book(ledger, world, circuit, world.Next(step, circuit));
 
-        // All that is out comes back, and then nothing is in flight.
+        // Return all outstanding permits. Nothing may be in flight afterwards.
         foreach (var generation in world.Permits)
         {
             var returned = new HistoryEvent(Happening.Ignore, world.Now) { Generation = generation };
@@ -121,7 +121,7 @@ public class CircuitProperties
             (circuit.FailureRuns.Calls, circuit.FailureRuns.Session, circuit.ProbesInFlight,
                 circuit.ProbesSucceeded, circuit.Deadline, circuit.EnteredAt));
 
-        // A closed circuit takes quiet time off when it next matters, the twin at once.
+        // A closed circuit lowers its back-off lazily, while the reference model lowers it at once.
         if (circuit.State != CircuitState.Closed)
             Assert.Equal(twin.Trips, circuit.BackoffExponent);
 

@@ -5,8 +5,9 @@ using static CretoAkka.Core.Circuits.CircuitState;
 namespace CretoAkka.Core.Tests.Circuits;
 
 /// <summary>
-/// The circuit as an executable specification: actions, requirements in the words of the decisions, and faults that
-/// show that each requirement can fail. It knows the words of the code (states, modes, causes) and none of its rules.
+/// An executable specification of the circuit: actions, requirements from the design decisions, and injected faults
+/// that show that each requirement can fail. It uses the implementation's states, modes and causes, but none of its
+/// logic.
 /// </summary>
 internal static class CircuitSpec
 {
@@ -16,7 +17,7 @@ internal static class CircuitSpec
     /// <summary>The modes that settings can ask for.</summary>
     public static readonly CircuitMode[] Modes = [CircuitMode.Automatic, CircuitMode.ObserveOnly, CircuitMode.Off];
 
-    /// <summary>How long a force lasts: until released, or for a time.</summary>
+    /// <summary>The durations of a forced state. 0 means until it is released.</summary>
     public static int[] Holds(SpecNumbers numbers) => [0, numbers.Hold];
 
     /// <summary>The specification without planted faults.</summary>

@@ -15,7 +15,8 @@ namespace CretoAkka.Core.Tests.Circuits;
 [Trait("Decision", "D13")]
 public class CircuitSpecTests(ITestOutputHelper output)
 {
-    // A jump of a size tells that an abstraction leaked, a fall that something can no longer be reached.
+    // The numbers of reachable states. More states suggest a leaky abstraction; fewer mean that some state has become
+    // unreachable.
     private static readonly Dictionary<string, int> Sizes = new(StringComparer.Ordinal)
     {
         ["ones"] = 639,
@@ -41,7 +42,7 @@ public class CircuitSpecTests(ITestOutputHelper output)
     {
         var report = CircuitSpec.WithFaults(numbers).Faults(output.WriteLine);
 
-        // With a threshold of 1 there is no failure before the trip, and nothing to plant.
+        // With a threshold of 1, the first failure trips the circuit, so an early trip cannot be injected.
         var early = numbers.Policy.FailureThreshold > 1;
         Assert.All(
             CircuitSpec.CaughtBy.Where(fault => early || fault.Value != "D7-EARLY"),

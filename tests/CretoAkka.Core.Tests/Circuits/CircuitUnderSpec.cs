@@ -21,7 +21,9 @@ internal sealed class CircuitUnderSpec(SpecNumbers numbers)
         _began = _began,
     };
 
-    /// <summary>Takes one step, and tells how the circuit differs from the specification; null: not.</summary>
+    /// <summary>
+    /// Takes one step. Returns how the circuit differs from the specification, or null if they agree.
+    /// </summary>
     public string? Follow(Transition<SpecState> step)
     {
         if (step.Action == "Tick")

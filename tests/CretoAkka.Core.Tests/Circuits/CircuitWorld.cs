@@ -11,13 +11,13 @@ internal sealed class CircuitWorld(CircuitPolicy policy)
 
     public TimeSpan Now { get; private set; } = TimeSpan.FromHours(1);
 
-    /// <summary>The policy as the settings have it now.</summary>
+    /// <summary>The currently configured policy.</summary>
     public CircuitPolicy Policy { get; private set; } = policy;
 
     /// <summary>Generations of permits without an outcome.</summary>
     public IReadOnlyList<long> Permits => _permits;
 
-    /// <summary>Makes an event of a step, given where the circuit is.</summary>
+    /// <summary>Turns a generated step into an event, based on the circuit's current state.</summary>
     public HistoryEvent Next(HistoryStep step, Circuit circuit)
     {
         Now += Wait(step, circuit.Deadline);
@@ -42,7 +42,7 @@ internal sealed class CircuitWorld(CircuitPolicy policy)
         };
     }
 
-    /// <summary>Notes what became of an event.</summary>
+    /// <summary>Records the circuit's response to an event.</summary>
     public void After(CircuitStep step)
     {
         if (step.Reply == CircuitReply.Admitted)
@@ -74,7 +74,8 @@ internal sealed class CircuitWorld(CircuitPolicy policy)
         _ => step.Choice % 4 == 0 ? null : TimeSpan.FromMilliseconds(step.Choice),
     };
 
-    // Mostly the newest permit, which is most likely a live one; without any, one that was never given.
+    // Usually takes the newest permit, which is the most likely to be valid. If no permit is outstanding, returns the
+    // current generation, as a permit that was never granted.
     private long TakePermit(HistoryStep step, long generation)
     {
         if (_permits.Count == 0)

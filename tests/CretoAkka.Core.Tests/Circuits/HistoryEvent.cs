@@ -9,7 +9,9 @@ public enum Happening
     Evict, Trust, Reconsider,
 }
 
-/// <summary>One thing that happens in a history, readable by twin and ledger as the real input is not.</summary>
+/// <summary>
+/// An event in a history. Unlike the real input, it exposes its data to the reference model and the ledger.
+/// </summary>
 public sealed record HistoryEvent(Happening What, TimeSpan At)
 {
     /// <summary>The generation of the permit, or of the ping that was answered.</summary>
@@ -21,10 +23,12 @@ public sealed record HistoryEvent(Happening What, TimeSpan At)
 
     public bool OverRate { get; init; }
 
-    /// <summary>Whether the circuit may not open.</summary>
+    /// <summary>Whether the circuit is denied permission to open.</summary>
     public bool Declined { get; init; }
 
-    /// <summary>The timeout in force, when what was reported started, or how long a force lasts.</summary>
+    /// <summary>
+    /// Depending on the event: the current timeout, the start of the reported call, or the duration of a forced state.
+    /// </summary>
     public TimeSpan? Time { get; init; }
 
     public CircuitMode Mode { get; init; }

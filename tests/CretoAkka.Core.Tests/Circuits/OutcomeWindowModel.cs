@@ -2,7 +2,7 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Core.Tests.Circuits;
 
-/// <summary>A window that keeps a list of everything and counts it each time.</summary>
+/// <summary>The reference model of a window: it keeps all outcomes, and recounts them for each query.</summary>
 internal sealed class OutcomeWindowModel(FailureRateRule rule)
 {
     private readonly List<(long Slice, bool Failed)> _outcomes = [];

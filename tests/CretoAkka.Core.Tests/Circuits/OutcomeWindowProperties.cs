@@ -13,7 +13,8 @@ public class OutcomeWindowProperties
         from byTime in Gen.Bool
         select new FailureRateRule(rate / 100.0, minimum, minimum + extra, byTime ? TimeSpan.FromSeconds(30) : null);
 
-    // Waits from nothing to longer than the window; 0 is a failure, more are successes at once.
+    // Waits range from zero to longer than the window. Each step records a batch of successes, or one failure if
+    // Successes is 0.
     private static readonly Gen<(int WaitMilliseconds, int Successes)[]> Histories = Gen.Select(
         Gen.Frequency((4, Gen.Const(0)), (6, Gen.Int[0, 1_000]), (2, Gen.Int[0, 35_000])),
         Gen.Frequency((5, Gen.Const(0)), (5, Gen.Int[1, 5]), (1, Gen.Int[1, 300]))).Array[1, 100];

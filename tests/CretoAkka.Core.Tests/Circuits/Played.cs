@@ -2,7 +2,7 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Core.Tests.Circuits;
 
-/// <summary>A circuit and its clock, for examples.</summary>
+/// <summary>A circuit and its clock, for example-based tests.</summary>
 internal sealed class Played(CircuitPolicy? policy = null, ulong seed = 0)
 {
     public static readonly TimeSpan Instant = TimeSpan.FromTicks(1);
@@ -15,7 +15,7 @@ internal sealed class Played(CircuitPolicy? policy = null, ulong seed = 0)
 
     public TimeSpan Timeout => Policy.OpenTimeout;
 
-    /// <summary>How long the next uses may take.</summary>
+    /// <summary>The timeout of subsequent calls.</summary>
     public TimeSpan InForce { get; set; } = TimeSpan.FromSeconds(10);
 
     public CircuitStep Do(CircuitInput input)
@@ -32,7 +32,7 @@ internal sealed class Played(CircuitPolicy? policy = null, ulong seed = 0)
         return this;
     }
 
-    /// <summary>Looks at the circuit a moment before what it waits for, and at that moment.</summary>
+    /// <summary>Advances the clock, and returns the circuit one tick before the wait ends and when it ends.</summary>
     public (Circuit Before, Circuit At) WaitExactly(TimeSpan time)
     {
         var before = Wait(time - Instant).Circuit;
@@ -61,7 +61,7 @@ internal sealed class Played(CircuitPolicy? policy = null, ulong seed = 0)
         return Wait(Timeout);
     }
 
-    /// <summary>A probe passes, and ends in success.</summary>
+    /// <summary>Runs successful probes.</summary>
     public Played Proves(int times = 1)
     {
         for (var i = 0; i < times; i++)

@@ -2,15 +2,17 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Core.Tests.Circuits;
 
-/// <summary>A configuration of the specification; times are counted in units, so that they are few.</summary>
+/// <summary>
+/// A configuration of the specification. Time is counted in coarse units, to keep the state space small.
+/// </summary>
 /// <param name="Name">Names the case in a test's output.</param>
 /// <param name="Policy">The policy of the real circuit.</param>
 /// <param name="InForce">The timeout of each probe.</param>
-/// <param name="Unit">Divides every time of the configuration.</param>
-/// <param name="Hold">How long a timed force lasts, in units.</param>
+/// <param name="Unit">The length of one time unit.</param>
+/// <param name="Hold">The duration of a timed forced state, in units.</param>
 public sealed record SpecNumbers(string Name, CircuitPolicy Policy, TimeSpan InForce, TimeSpan Unit, int Hold)
 {
-    /// <summary>Every threshold 1; half-open lasts as long as its one probe may.</summary>
+    /// <summary>All thresholds are 1. The half-open period equals the timeout of its single probe.</summary>
     public static readonly SpecNumbers Ones = new(
         "ones",
         new CircuitPolicy { FailureThreshold = 1, SuccessThreshold = 1, HalfOpenMaxCalls = 1 },
@@ -43,6 +45,6 @@ public sealed record SpecNumbers(string Name, CircuitPolicy Policy, TimeSpan InF
 
     public override string ToString() => Name;
 
-    // Only whole units matter: what is shorter than one never decides a bound above.
+    // Rounds down. A duration of less than one unit never determines a bound above.
     private int Units(TimeSpan time) => (int)(time / Unit);
 }

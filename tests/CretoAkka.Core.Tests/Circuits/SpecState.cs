@@ -2,7 +2,7 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Core.Tests.Circuits;
 
-/// <summary>A position of the specification, together with what the last step showed.</summary>
+/// <summary>A state of the specification, together with the outputs of the last step.</summary>
 public sealed record SpecState
 {
     public CircuitState At { get; init; }
@@ -14,7 +14,7 @@ public sealed record SpecState
 
     public TransitionCause Cause { get; init; }
 
-    /// <summary>Whether it is closed only because it might not open.</summary>
+    /// <summary>Whether the circuit is closed only because it was not allowed to open.</summary>
     public bool Suspected { get; init; }
 
     /// <summary>Failures in a row while closed, no more than the threshold.</summary>
@@ -29,10 +29,10 @@ public sealed record SpecState
     /// <summary>Units spent open, no more than the timeout.</summary>
     public int Age { get; init; }
 
-    /// <summary>Units until time alone changes something; 0: never.</summary>
+    /// <summary>Units until the next timed transition, or 0 if there is none.</summary>
     public int Left { get; init; }
 
-    /// <summary>In ObserveOnly, units for which it would still be open.</summary>
+    /// <summary>In ObserveOnly, the units for which the circuit would still be open.</summary>
     public int Would { get; init; }
 
     /// <summary>Whether there can be permits of an earlier generation.</summary>
@@ -44,12 +44,12 @@ public sealed record SpecState
     /// <summary>Whether the last step began a generation.</summary>
     public bool Renewed { get; init; }
 
-    /// <summary>Whether the last step announced a trip that would have been.</summary>
+    /// <summary>Whether the last step announced that the circuit would have tripped.</summary>
     public bool Announced { get; init; }
 
     public bool Is(CircuitState at, CircuitMode mode = CircuitMode.Automatic) => At == at && Mode == mode;
 
-    /// <summary>Everything but what the last step showed.</summary>
+    /// <summary>Compares two states, ignoring the outputs of the last step.</summary>
     public bool Same(SpecState other) => Silent() == other.Silent();
 
     public SpecState Silent() => this with { Reply = CircuitReply.None, Renewed = false, Announced = false };

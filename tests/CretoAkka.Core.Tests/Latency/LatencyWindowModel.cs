@@ -3,11 +3,11 @@ using CsCheck;
 
 namespace CretoAkka.Core.Tests.Latency;
 
-/// <summary>The dumb twin keeps all samples and sorts the last of them at every question.</summary>
+/// <summary>The reference model keeps all samples, and sorts the most recent ones for each query.</summary>
 public class LatencyWindowModel
 {
-    // Few distinct values, so that equal samples are the rule, beside values of every size. Below 0: forget all but so
-    // many less one.
+    // Mixes a narrow range, which makes duplicates common, with values of every size. A negative value -n means: keep
+    // only the latest n - 1 samples.
     private static readonly Gen<(int Capacity, int[] Samples)> Histories = Gen.Select(
         Gen.Int[1, 40], Gen.OneOf(Gen.Int[-1, 6], Gen.Int[0, 1_000_000], Gen.Int[-50, 200]).Array[0, 120]);
 
@@ -38,7 +38,7 @@ public class LatencyWindowModel
         Assert.Equal(sorted.Average(), window.Mean.TotalMicroseconds, tolerance: 0.5);
         foreach (var percent in new[] { 0, 1, 33, 50, 90, 99, 100 })
         {
-            // The smallest sample that at least so many percent of all do not exceed.
+            // Nearest rank: the smallest sample with at least this percentage of all samples at or below it.
             var twin = sorted.First(s => sorted.Count(other => other <= s) * 100 >= percent * sorted.Length);
             Assert.Equal(TimeSpan.FromMicroseconds(twin), window.Percentile(percent));
         }

@@ -56,7 +56,7 @@ public class PeerTimeoutTests
         Answer(100, Ms(100));
         var before = _peer.Recompute(Median);
         Answer(3, Ms(9_000));
-        Assert.Equal(2 * 2 * before, _peer.Recompute(Median)); // clipped at twice what was in force
+        Assert.Equal(2 * 2 * before, _peer.Recompute(Median)); // Samples are clipped at twice the timeout.
 
         Answer(200, Ms(100));
         Assert.InRange(_peer.Recompute(Median), before / 2, before * 2);
@@ -77,7 +77,7 @@ public class PeerTimeoutTests
     [InlineData(5_001, true)]
     public void The_median_matters_only_above_the_base_timeout(int milliseconds, bool matters)
     {
-        Answer(10, Ms(milliseconds)); // Twice that is wanted; the base is 10 s.
+        Answer(10, Ms(milliseconds)); // The uncapped timeout is twice this latency. The base timeout is 10 s.
         Assert.Equal(matters, _peer.DependsOnMedian);
         Assert.Equal(matters, _peer.Recompute(Ms(1_000_000)) != _peer.Recompute(TimeSpan.Zero));
     }
@@ -88,7 +88,7 @@ public class PeerTimeoutTests
         Answer(100, Ms(60));
         Assert.Equal(Ms(120), _peer.Recompute(Median));
 
-        // Each sample may double what is in force, so ten times as long takes a few of them, not a window full.
+        // Each sample may double the timeout, so a tenfold increase needs a few samples, not a full window.
         for (var i = 0; i < 10; i++)
         {
             Answer(1, Ms(600));

@@ -2,7 +2,7 @@ using CretoAkka.Core.Sessions;
 
 namespace CretoAkka.Core.Tests.Legacy;
 
-/// <summary>When a receiver acknowledges before its delay is over: before the sender's window is full.</summary>
+/// <summary>A receiver cuts its ack delay short, to acknowledge before the sender's window is full.</summary>
 [Trait("Decision", "D27")]
 public class AckThresholdTests
 {

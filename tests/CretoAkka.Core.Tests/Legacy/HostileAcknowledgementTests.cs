@@ -128,7 +128,7 @@ public class HostileAcknowledgementTests
             Assert.Equal(10 - settled.Count, sender.OutstandingBytes);
         });
 
-    // Half of them are made to hold together, so that what lies behind the first check is reached as well.
+    // Makes half of the range lists well-formed, so that the code after the first check is tested too.
     private static ImmutableArray<NumberRange> Tidy(NumberRange[] ranges, bool orderly) => orderly
         ? [.. ranges.Where(r => r.First is > 0 and < 5 && r.Last >= r.First).Take(1)]
         : [.. ranges];

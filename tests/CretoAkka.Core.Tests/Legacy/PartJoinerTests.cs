@@ -3,7 +3,7 @@ using CsCheck;
 
 namespace CretoAkka.Core.Tests.Legacy;
 
-/// <summary>Parts of messages, from honest senders and from others.</summary>
+/// <summary>Reassembly of messages from their parts, with honest and hostile senders.</summary>
 [Trait("Decision", "D15")]
 public sealed class PartJoinerTests
 {

@@ -2,7 +2,9 @@ using CretoAkka.Core.Sessions;
 
 namespace CretoAkka.Core.Tests.Legacy;
 
-/// <summary>A sender whose messages are their own numbers, of ten bytes each, and a hand to acknowledge them.</summary>
+/// <summary>
+/// A sender, and helpers to acknowledge its messages. Each message is its sequence number, and counts as ten bytes.
+/// </summary>
 public abstract class SenderWorld
 {
     protected const ulong Nonce = 0xC0FFEE;

@@ -8,7 +8,7 @@ public class SessionDetectionProperties
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    // The failure threshold, the timeout, how often a message leaves, and when it happens, in milliseconds.
+    // The failure threshold, then in milliseconds: the timeout, the send interval, and the time of the fault.
     private static readonly Gen<(int Threshold, int Timeout, int Interval, int At)> Sessions =
         Gen.Select(Gen.Int[1, 10], Gen.Int[500, 3000], Gen.Int[1, 300], Gen.Int[3000, 8000]);
 
@@ -30,12 +30,12 @@ public class SessionDetectionProperties
             (threshold, timeout, lateness, phase) =>
             {
                 var world = World(threshold, timeout);
-                // By less than markers are apart: who is later than that leaves some out.
+                // Keep the lateness below the marker interval. A sender that wakes up later skips markers.
                 world.Lateness = Ms(Math.Min(lateness, 4 * timeout / (5 * threshold) - 1));
                 world.RunUntil(Ms(3000));
                 while (world.Sender.Markers == 0)
                     world.RunUntil(world.Now + Ms(1));
-                // Nothing is sent but markers: only their own wake-ups move the sender.
+                // Only markers are sent, so only their timers wake the sender.
                 world.RunUntil(world.Now + Ms(2 + phase));
                 var hungAt = world.Now;
                 world.Hang();
@@ -60,7 +60,7 @@ public class SessionDetectionProperties
     public void A_pause_shorter_than_the_timeout_fails_no_marker() =>
         Sessions.Seeded().Sample((threshold, timeout, interval, at) =>
         {
-            // The round trip of two milliseconds is time that the answer takes, too.
+            // The round trip of 2 ms also counts towards the timeout.
             foreach (var pause in new[] { timeout - 3, timeout / 2 })
             {
                 var world = World(threshold, timeout);

@@ -12,7 +12,7 @@ public class SessionLinkProperties
     private static readonly SessionPolicy Small =
         SessionPolicy.Default with { WindowMessages = 40, MaxMissingRanges = 4 };
 
-    // A small window runs out and turns over, the usual one does not.
+    // The small window fills up and wraps around. The default window does not.
     private static readonly Gen<(int Seed, bool Small, double Loss, double Duplicates, int Delay)> Links =
         Gen.Select(Gen.Int[0, 1_000_000], Gen.Bool, Gen.Double[0, 0.6], Gen.Double[0, 0.5], Gen.Int[1, 80]);
 

@@ -76,7 +76,7 @@ public class SessionLossTests : SenderWorld
         Assert.Equal(MarkerOutcome.Success, result.Settled.Single().Outcome); // 16 of 189
         Assert.Equal((16, 184), (result.Lost.Count, result.Delivered.Count));
 
-        // The next one tells.
+        // The next acknowledgement is not truncated, so it shows that the other 200 messages were lost.
         Assert.Equal(200, Take(200, 1, few[1..]).Lost.Count);
     }
 

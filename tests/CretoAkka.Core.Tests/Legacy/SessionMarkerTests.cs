@@ -16,7 +16,7 @@ public class SessionMarkerTests : SenderWorld
         Send(1);
         Assert.Equal(Ms(260), Sender.MarkerDueAt(T));
         Take(highest: 1, marker: 1);
-        Assert.Equal(Ms(260), Sender.MarkerDueAt(T)); // acknowledged, but sent since the marker
+        Assert.Equal(Ms(260), Sender.MarkerDueAt(T)); // The message is acknowledged, but no marker covers it yet.
     }
 
     [Fact]
@@ -28,11 +28,11 @@ public class SessionMarkerTests : SenderWorld
     }
 
     [Theory]
-    [InlineData(159, 319)] // early: something else asked for it
+    [InlineData(159, 319)] // early: sent on demand
     [InlineData(160, 320)]
-    [InlineData(200, 320)] // late, and the next one is not later for it
+    [InlineData(200, 320)] // late: the next marker stays on schedule
     [InlineData(319, 320)]
-    [InlineData(320, 480)] // so late that the next one is due too: one stands for both
+    [InlineData(320, 480)] // so late that the next marker is due too: only one is sent
     [InlineData(900, 1060)]
     public void A_marker_that_is_sent_late_does_not_delay_the_next_marker(int sentAt, int nextAt)
     {

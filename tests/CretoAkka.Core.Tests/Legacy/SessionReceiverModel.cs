@@ -4,14 +4,14 @@ using CsCheck;
 namespace CretoAkka.Core.Tests.Legacy;
 
 /// <summary>
-/// The dumb twin keeps every number it ever saw in a set and counts through them for an acknowledgement.
+/// The reference model keeps all received sequence numbers in a set, and scans them to check an acknowledgement.
 /// </summary>
 [Trait("Decision", "D18")]
 public class SessionReceiverModel
 {
     private static readonly TimeSpan Now = TimeSpan.FromSeconds(1);
 
-    // Numbers are relative to the lowest, so that a history moves on through several turns of the rings.
+    // Sequence numbers are relative to the lowest, so that a history wraps around the ring buffers several times.
     private static readonly Gen<(int Window, (int Kind, int Offset)[] Steps)> Histories = Gen.Select(
         Gen.OneOf(Gen.Const(1), Gen.Const(5), Gen.Const(33), Gen.Const(70)),
         Gen.Select(Gen.Int[0, 9], Gen.OneOf(Gen.Int[-3, 12], Gen.Int[-3, 150])).Array[0, 150]);
@@ -75,7 +75,7 @@ public class SessionReceiverModel
         Assert.InRange(ack.Missing.Length, 0, most);
         Assert.InRange(ack.Undeliverable.Length, 0, most);
 
-        // As far as it goes, it tells exactly what is so.
+        // The acknowledgement is exact up to its highest sequence number.
         var told = Numbers(_lowest, ack.Highest);
         FastAssert.Equal(told.Where(n => !_received.Contains(n)), Numbers(ack.Missing));
         FastAssert.Equal(told.Where(_undeliverable.Contains), Numbers(ack.Undeliverable));
@@ -86,14 +86,14 @@ public class SessionReceiverModel
         var named = ack.Unreadable.Length < most ? unreadable.Count : (int)ack.Unreadable.Sum(range => range.Count);
         FastAssert.Equal(unreadable.Take(named), Numbers(ack.Unreadable));
 
-        // And it goes as far as its lists reach.
+        // The acknowledgement is truncated only if a list of ranges is full.
         var full = ack.Missing.Length == most || ack.Undeliverable.Length == most;
         Assert.True(ack.Highest == _highest || (full && ack.Highest < _highest));
         if (ack.Highest < _highest)
             Assert.True(IsNewRun(ack.Highest + 1));
     }
 
-    // Whether a number begins what would have needed one range more.
+    // Whether reporting this sequence number would need another range.
     private bool IsNewRun(long number) =>
         (!_received.Contains(number) && _received.Contains(number - 1))
         || (_undeliverable.Contains(number) && !_undeliverable.Contains(number - 1))

@@ -4,8 +4,7 @@ using CsCheck;
 namespace CretoAkka.Core.Tests.Legacy;
 
 /// <summary>
-/// The dumb twin writes a diary of everything that was sent, line by line, and reads it from the start at every
-/// acknowledgement.
+/// The reference model logs everything that was sent, and rereads the whole log for each acknowledgement.
 /// </summary>
 [Trait("Decision", "D18")]
 public class SessionSenderModel
@@ -18,7 +17,7 @@ public class SessionSenderModel
     private static readonly Gen<(int Kind, int A, int B, int Wait)[]> Histories =
         Gen.Select(Gen.Int[0, 19], Gen.Int[0, 63], Gen.Int[0, 63], Gen.Int[0, 12]).Array[0, 150];
 
-    // A message was sent (its number) or a marker was (minus its number).
+    // Each entry is the sequence number of a message, or the negated number of a marker.
     private readonly List<long> _diary = [];
     private readonly SortedDictionary<long, (int Bytes, int Retries, bool Lost)> _outstanding = [];
     private readonly SortedDictionary<long, (TimeSpan Deadline, bool Expired, int Missing)> _markers = [];
@@ -70,7 +69,8 @@ public class SessionSenderModel
         _diary.Add(-_marked);
     }
 
-    // Bits say which of the numbers before the highest are missing; bit runs are the ranges, the first three count.
+    // Each set bit marks a sequence number as missing, counting down from the highest. Adjacent bits form a range, and
+    // only the first three ranges are reported.
     private void Take(int bits, int back)
     {
         var (highest, marker) = (Math.Max(_sent - back % 8, 0), Math.Max(_marked - back / 8 % 4, 0));
@@ -105,7 +105,8 @@ public class SessionSenderModel
         FastAssert.Equal(lost.Select(n => new LostMessage<long>(n, n, _outstanding[n].Retries)), result.Lost);
         lost.ForEach(Lose);
 
-        // Exactly 10% is the boundary; three ranges cut it short, and then what it shows is judged.
+        // A marker fails above 10% loss. An acknowledgement with three ranges counts as truncated, and is judged only
+        // by the span that it reports.
         var shown = missing.Sum(r => r.Count) * 10 > highest - missing.FirstOrDefault().First + 1;
         var settled = _markers.Where(m => m.Key <= marker).ToList();
         FastAssert.Equal(settled.Select(m => (m.Key, m.Value.Expired ? MarkerOutcome.Late

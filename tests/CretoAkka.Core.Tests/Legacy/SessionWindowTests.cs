@@ -131,7 +131,7 @@ public class SessionWindowTests : SenderWorld
         Sender.Mark(Ms(0), T);
 
         var result = Take(highest: 10, marker: 2, missing: new NumberRange(10, 10));
-        Assert.Equal(MarkerOutcome.Success, result.Settled.Single().Outcome); // one of ten, not of five
+        Assert.Equal(MarkerOutcome.Success, result.Settled.Single().Outcome); // 1 of 10 is lost, not 1 of 5.
     }
 
     [Fact]

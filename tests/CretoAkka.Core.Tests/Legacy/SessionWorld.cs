@@ -3,8 +3,8 @@ using CretoAkka.Core.Sessions;
 namespace CretoAkka.Core.Tests.Legacy;
 
 /// <summary>
-/// Both sides of a session over a link that may lose, repeat, delay and reorder, in virtual time that leaps from one
-/// thing that happens to the next. The peer can hang: then what arrives waits until it resumes.
+/// Both ends of a session, over a link that may lose, duplicate, delay and reorder frames. Virtual time jumps from one
+/// event to the next. While the peer hangs, incoming frames wait until it resumes.
 /// </summary>
 internal sealed class SessionWorld
 {
@@ -39,7 +39,7 @@ internal sealed class SessionWorld
     public TimeSpan MaxDelay { get; set; } = TimeSpan.FromMilliseconds(1);
     public int MaxRetries { get; set; } = int.MaxValue;
 
-    /// <summary>How much later than asked for the sender wakes up, each time.</summary>
+    /// <summary>The delay that is added to each wake-up of the sender.</summary>
     public TimeSpan Lateness { get; set; }
 
     public bool Hangs { get; private set; }
@@ -49,14 +49,14 @@ internal sealed class SessionWorld
     public List<long> GivenUp { get; } = [];
     public int Failures { get; private set; }
 
-    /// <summary>When the failures in a row reached the threshold first.</summary>
+    /// <summary>The time at which consecutive failures first reached the threshold.</summary>
     public TimeSpan? TrippedAt { get; private set; }
 
     private int _run;
 
     public void At(TimeSpan time, Action action) => _events.Enqueue(action, (time, ++_scheduled));
 
-    /// <summary>Sends a message whenever there is room, every so often.</summary>
+    /// <summary>Sends a message at each interval, if the window has room.</summary>
     public void SendEvery(TimeSpan interval, TimeSpan until) => At(Now + interval, () =>
     {
         if (Sender.HasRoom(10))

@@ -14,7 +14,7 @@ public sealed class SharedWindowTests() : UnorderedLinkWorld(windowMessages: 8, 
         Welcome();
         Send("bulk", bytes: 2000, MessageClass.Bulk);
         Send("vote", bytes: 500);
-        Pass(T / 2); // a marker after it
+        Pass(T / 2); // A marker follows the message.
         Acknowledge(highest: 1, missing: new NumberRange(1, 1));
         Assert.Equal(["bulk", "bulk"], Sent);
 

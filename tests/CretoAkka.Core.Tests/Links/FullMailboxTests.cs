@@ -181,7 +181,7 @@ public sealed class FullMailboxTests : OrderedLinkWorld
         while (Circuit.State != CircuitState.HalfOpen)
             Exchange(T / 10);
         Trace();
-        Link.Welcome(Hellos[^2].Ping, Process, fits: true, Now); // The peer's talk has caused a ping after the probe.
+        Link.Welcome(Hellos[^2].Ping, Process, fits: true, Now); // Peer activity caused a ping after the probe.
 
         Assert.Contains("heard after", Trace(), StringComparison.Ordinal);
     }

@@ -3,7 +3,7 @@ using CretoAkka.Core.Sessions;
 
 namespace CretoAkka.Core.Tests.Links;
 
-/// <summary>Whether all waiting messages could leave at once, asked before the link has had a chance to send them.</summary>
+/// <summary>Checks, before the link advances, whether all queued messages could be sent at once.</summary>
 [Trait("Decision", "D15")]
 public sealed class HasRoomTests : OrderedLinkWorld
 {

@@ -10,7 +10,9 @@ public abstract class LinkPeer
     /// <summary>The nonce of the session that the peer knows, or 0.</summary>
     public ulong Nonce { get; protected set; }
 
-    /// <summary>The messages by name. A frame in these tests has no bytes that could tell a message's size and kind.</summary>
+    /// <summary>
+    /// The messages by name. Test frames have no payload, so a message's size and kind are looked up here.
+    /// </summary>
     internal Dictionary<string, Pending<string>> Messages { get; } = [];
 
     /// <summary>Returns the settings with which a sender talks to this peer.</summary>

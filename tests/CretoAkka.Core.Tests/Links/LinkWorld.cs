@@ -69,7 +69,7 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
     /// <summary>The timeout that the circuit proposes. It has an effect only after a test has widened the bounds in the settings.</summary>
     protected TimeSpan AdaptiveTimeout { get; set; } = T;
 
-    /// <summary>How long the link gave the peer to answer the last ping or marker for which it asked a permit.</summary>
+    /// <summary>The timeout of the last ping or marker for which the link requested a permit.</summary>
     protected TimeSpan Timeout { get; private set; }
 
     protected TimeSpan Now { get; private set; }
@@ -118,7 +118,7 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
         Advance();
     }
 
-    /// <summary>Sends each message by itself, so that those which fit into the window get a frame each.</summary>
+    /// <summary>Sends messages one at a time, so that each gets its own frame while the window has room.</summary>
     protected void SendEach(IEnumerable<string> messages, int bytes = 10)
     {
         foreach (var message in messages)

@@ -2,7 +2,7 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Core.Tests.Links;
 
-/// <summary>Pings whose first interval is the longest, because it equals the open timeout.</summary>
+/// <summary>The ping interval starts at its maximum, which is the open timeout.</summary>
 [Trait("Decision", "D4")]
 public abstract class LongestIntervalTests(LinkPeer peer) : LinkWorld(peer, probeInterval: CircuitPolicy.Default.OpenTimeout)
 {

@@ -145,7 +145,7 @@ public sealed class MarkerDeadlineTests : OrderedLinkWorld
         Acknowledge();
     }
 
-    // Sends messages in a frame each, and then a marker.
+    // Sends each message in its own frame, and then a marker.
     private void Mark(int messages)
     {
         SendEach(Many(messages));

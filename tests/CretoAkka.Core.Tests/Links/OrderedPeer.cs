@@ -41,7 +41,7 @@ internal sealed class OrderedPeer : LinkPeer
     /// <summary>The messages that the peer cannot deserialize.</summary>
     public HashSet<string> Unreadable { get; } = [];
 
-    /// <summary>Called for each message that the peer hands to its recipient or refuses for good.</summary>
+    /// <summary>Called for each message that the peer delivers or permanently refuses.</summary>
     public Action<string, DeliveryStatus>? Handled { get; set; }
 
     /// <summary>The messages that were handed to the target or, if they are replies, to the actor that asked.</summary>
@@ -91,7 +91,7 @@ internal sealed class OrderedPeer : LinkPeer
             Process(int.MaxValue, now);
     }
 
-    /// <summary>Lets the target process up to a number of the messages in its mailbox.</summary>
+    /// <summary>Lets the target process up to <paramref name="count"/> messages from its mailbox.</summary>
     public void Process(int count, TimeSpan now)
     {
         for (var i = 0; i < count && Target.ProcessNext() is { } delivery; i++)

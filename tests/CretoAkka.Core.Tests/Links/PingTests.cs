@@ -2,7 +2,9 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Core.Tests.Links;
 
-/// <summary>What the owner of a link can do with a ping other than accept its answer. The first ping has just left.</summary>
+/// <summary>
+/// The ways to handle a ping other than accepting its answer. Each test starts just after the first ping.
+/// </summary>
 [Trait("Decision", "D19")]
 public sealed class PingTests : OrderedLinkWorld
 {

@@ -3,7 +3,7 @@ using CretoAkka.Core.Queues;
 
 namespace CretoAkka.Core.Tests.Links;
 
-/// <summary>What an open circuit may send. Each message fills a batch, and four batches may leave at once.</summary>
+/// <summary>The rate limit of an open circuit. Each message fills a batch, and a burst is four batches.</summary>
 [Trait("Decision", "D14")]
 public sealed class RateLimitTests : OrderedLinkWorld
 {

@@ -98,7 +98,7 @@ public sealed class TimeoutTests : OrderedLinkWorld
         }
     }
 
-    // Lets the peer answer a marker after a latency.
+    // Lets the peer answer a marker with the given latency.
     private void Measure(double latency)
     {
         Link.Reconnected(Now);

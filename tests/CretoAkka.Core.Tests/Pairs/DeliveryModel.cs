@@ -4,8 +4,8 @@ using CretoAkka.Core.Sessions;
 namespace CretoAkka.Core.Tests.Pairs;
 
 /// <summary>
-/// The dumb twin of a session is a list of the accepted messages, on which it ticks off what arrives. It knows nothing of sequence numbers, windows,
-/// frames or markers.
+/// The reference model of a session: a list of the accepted messages, which records their arrivals. It has no sequence
+/// numbers, windows, frames or markers.
 /// </summary>
 internal sealed class DeliveryModel(bool hasFewRetries)
 {
@@ -43,7 +43,7 @@ internal sealed class DeliveryModel(bool hasFewRetries)
             CheckOrder(message);
     }
 
-    /// <summary>Checks that an outcome has a reason.</summary>
+    /// <summary>Checks that the outcome of a message is justified.</summary>
     public void End(string name, PendingOutcome outcome, TimeSpan now)
     {
         var message = _byName[name];

@@ -1,6 +1,6 @@
 namespace CretoAkka.Core.Tests.Pairs;
 
-/// <summary>The kinds of trouble and of traffic in a run of a <see cref="LinkPair"/>.</summary>
+/// <summary>The kinds of faults and traffic in a run of a <see cref="LinkPair"/>.</summary>
 [Flags]
 public enum Hardships
 {

@@ -81,7 +81,7 @@ internal sealed class LinkPair : OrderedLinkWorld
 
     public void RestartPeer() => (_process, _hasSession) = (_process + 1, false);
 
-    /// <summary>Runs until a time, or until a condition holds.</summary>
+    /// <summary>Runs until the given time, or until the condition holds.</summary>
     public void RunUntil(TimeSpan end, Func<bool>? isDone = null)
     {
         for (var wakeUps = 0; Now < end && isDone?.Invoke() != true;)

@@ -4,7 +4,7 @@ using CretoAkka.Core.Queues;
 
 namespace CretoAkka.Core.Tests.Queues;
 
-/// <summary>What operations cost, in steps and bytes allocated: the same on every machine.</summary>
+/// <summary>Measures operations in steps and allocated bytes, which are the same on every machine.</summary>
 [Trait("Decision", "D15")]
 public class OutboundCostTests
 {
@@ -156,7 +156,7 @@ public class OutboundCostTests
         Assert.Equal(2, Assert.Single(_queue.Expire(Large.MaxAge)).Message.Item);
     }
 
-    // A change of this number is a change of what every message costs.
+    // If the expected step count changes, the cost per message has changed.
     [Fact]
     public void The_step_counter_covers_every_operation()
     {
@@ -192,7 +192,7 @@ public class OutboundCostTests
         GC.KeepAlive(_queue);
     }
 
-    // In a method of its own, whose variables are gone when it returns.
+    // A separate method, so that its local variables do not keep the key alive.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private WeakReference<string> SendOneOf()
     {
@@ -215,7 +215,7 @@ public class OutboundCostTests
 
     private static MessageLabel InLane(int i) => new() { Lane = "slot", Instance = i };
 
-    // Each instance below the number of messages once, in no order.
+    // Uses each instance from 0 to Many - 1 once, in a scrambled order.
     private static MessageLabel Scattered(int i) => new() { Lane = "slot", Instance = i * 7919L % Many };
 
     private void Fill(Func<int, MessageLabel> label)

@@ -2,7 +2,7 @@ using CretoAkka.Core.Queues;
 
 namespace CretoAkka.Core.Tests.Queues;
 
-/// <summary>A queue of named messages, and short ways to say what happens to them.</summary>
+/// <summary>A queue of named messages, with helpers to drive and inspect it.</summary>
 public abstract class OutboundQueueFixture
 {
     protected static readonly TimeSpan Start = TimeSpan.FromSeconds(7);

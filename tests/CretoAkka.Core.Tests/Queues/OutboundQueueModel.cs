@@ -3,7 +3,7 @@ using CsCheck;
 
 namespace CretoAkka.Core.Tests.Queues;
 
-/// <summary>The queue against its dumb twin, compared after every operation of random histories.</summary>
+/// <summary>Compares the queue with its reference model after every operation of a random history.</summary>
 [Trait("Decision", "D15")]
 public class OutboundQueueModel
 {
@@ -62,7 +62,7 @@ public class OutboundQueueModel
         AssertSame();
     }
 
-    // Versions, instances and marks move on with time, so that old ones meet newer ones and the other way round.
+    // Versions, instances and watermarks drift upwards, so that old and new values arrive in either order.
     private void Enqueue(int a, int b, int c)
     {
         var label = new MessageLabel
@@ -75,7 +75,7 @@ public class OutboundQueueModel
             ExpiresAt = a % 7 == 0 ? _now + TimeSpan.FromSeconds(c % 10) : null,
         };
         if ((a + b + c) % 4 == 0)
-            label = new() { Class = label.Class }; // The queue keeps such messages apart.
+            label = new() { Class = label.Class }; // The queue stores messages with only a class separately.
         var bytes = (a * 7 + b) % 31 * (c % 11 == 0 ? 3 : 1);
         var position = _twin.Enqueue(bytes, label, _now);
         var result = _queue.Enqueue(_real.Count + 1, bytes, label, _now);
@@ -90,7 +90,7 @@ public class OutboundQueueModel
 
     private void Dequeue()
     {
-        // As many in flight as a small window would let out.
+        // Limit the messages in flight, as a small window would.
         if (_twin.InFlight.Count() >= 10)
             return;
         _queue.TryDequeue(out var message);
@@ -104,7 +104,8 @@ public class OutboundQueueModel
             _queue.TakeTrickle(bytes, messages).Select(m => m.Item));
     }
 
-    // Some of those in flight, chosen by the bits of a number; and one that is not, which is left as it is.
+    // Requeues the in-flight messages that the bit mask selects. Also passes a message that is not in flight, which the
+    // queue must ignore.
     private void Requeue(int bits)
     {
         var chosen = _twin.InFlight.Where((_, i) => (bits >> i % 6 & 1) != 0).ToList();
@@ -160,7 +161,7 @@ public class OutboundQueueModel
         Tell(_queue.EndAll((PendingOutcome)(a % 8)));
     }
 
-    // Messages leave in the twin's order, and in the end every accepted message has ended.
+    // Messages are dequeued in the reference model's order, and every accepted message gets an outcome.
     private void Drain()
     {
         while (_twin.Dequeue() is { } next)
@@ -200,7 +201,7 @@ public class OutboundQueueModel
         FastAssert.Equal(_twin.RefusedLanes, _queue.RefusedLanes);
     }
 
-    // And, whatever the twin says: within the bounds, and every message somewhere.
+    // Also checks two invariants without the reference model: the limits hold, and every message is accounted for.
     private void AssertSame(MessageClass of)
     {
         var stats = _queue.Stats(of);

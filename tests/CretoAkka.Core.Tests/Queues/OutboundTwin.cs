@@ -3,7 +3,7 @@ using CretoAkka.Core.Queues;
 namespace CretoAkka.Core.Tests.Queues;
 
 /// <summary>
-/// The dumb twin of the outbound queue: one list of all that is pending, searched and sorted anew for each question.
+/// The reference model of the outbound queue: one list of all pending messages, searched and sorted for each query.
 /// </summary>
 internal sealed class OutboundTwin(OutboundPolicy policy)
 {
@@ -12,7 +12,7 @@ internal sealed class OutboundTwin(OutboundPolicy policy)
         public int Place { get; set; } = Number;
         public int Retries { get; set; }
 
-        /// <summary>Its place among all that was sent; null: it waits.</summary>
+        /// <summary>The message's position in the send order, or null while it is queued.</summary>
         public int? SentAs { get; set; }
     }
 
@@ -31,7 +31,7 @@ internal sealed class OutboundTwin(OutboundPolicy policy)
 
     public int RefusedLanes { get; private set; }
 
-    /// <summary>The messages that ended since the last read.</summary>
+    /// <summary>The messages that got an outcome since the last read.</summary>
     public List<(int Number, PendingOutcome Outcome)> Ended { get; } = [];
 
     public IReadOnlyList<Message> Pending => _pending;
@@ -150,11 +150,11 @@ internal sealed class OutboundTwin(OutboundPolicy policy)
             End(oldest, IsOld(oldest, now) ? PendingOutcome.Expired : PendingOutcome.Overflowed);
     }
 
-    /// <summary>When nothing may have expired before.</summary>
+    /// <summary>The earliest time at which a queued message expires, or null if none is queued.</summary>
     public TimeSpan? NextExpiry =>
         _pending.Where(m => m.SentAs is null).Select(m => (TimeSpan?)DueAt(m)).Min();
 
-    /// <summary>Judges what an operation left behind. To be called after each.</summary>
+    /// <summary>Forgets unused keys and updates the busy flags. Call it after each operation.</summary>
     public void Settle()
     {
         _delivered.RemoveAll(d => !_pending.Exists(m => m.Label.Class == d.Class && m.Label.Key == d.Key));
@@ -209,7 +209,7 @@ internal sealed class OutboundTwin(OutboundPolicy policy)
         return waiting;
     }
 
-    // Whether the lane is known, or may be from now on.
+    // Registers a new lane if there is room. Returns whether the lane is now known.
     private bool Meet(string? lane)
     {
         if (lane is null)
@@ -220,7 +220,7 @@ internal sealed class OutboundTwin(OutboundPolicy policy)
         return false;
     }
 
-    // Lanes are never forgotten, so one that is not known now was not when the message came.
+    // Lanes are never removed, so an unknown lane was also unknown when the message was queued.
     private bool HasLane(Message message) => message.Label.Lane is { } lane && _marks.ContainsKey(lane);
 
     private bool IsPassed(Message message) =>

@@ -3,7 +3,7 @@ using CsCheck;
 
 namespace CretoAkka.Core.Tests.Queues;
 
-/// <summary>The pace against a twin that walks through time in steps of 50 ms and counts down.</summary>
+/// <summary>Compares the rate limit with a reference model that counts down in steps of 50 ms.</summary>
 [Trait("Decision", "D14")]
 public class TricklePaceProperties
 {
@@ -39,7 +39,7 @@ public class TricklePaceProperties
     private int Allowance => _tokens > 0 ? TricklePace.FrameBytes
         : !_isAcknowledged && _untilProbe <= 0 ? TricklePace.ProbeBytes : 0;
 
-    // The pace is asked at each step what it may send, and foretold when that is more than nothing.
+    // Checks the allowance at each step, and that NextAt predicted when it would become positive.
     private void Wait(int steps)
     {
         for (var i = 0; i < steps; i++)
@@ -95,7 +95,7 @@ public class TricklePaceProperties
         _pace = _pace.Acknowledged(frame, Now);
     }
 
-    // Until the next probe it is as much shorter as the interval is.
+    // Peer activity resets the interval, and shortens the wait for the next probe accordingly.
     private void Hear()
     {
         _untilProbe -= _chunks * (_interval - 20);

@@ -3,7 +3,7 @@ using static CretoAkka.Core.Quorums.IsolationRank;
 
 namespace CretoAkka.Core.Tests.Quorums;
 
-/// <summary>A budget and the dumb list of who is cut off beside it, which does its own sums.</summary>
+/// <summary>A budget and its reference model: a list of the isolated peers, summed independently.</summary>
 internal sealed class BudgetWorld(Membership membership)
 {
     private readonly Dictionary<string, (IsolationRank Rank, double Badness, TimeSpan Since, bool Insisted)> _cut = [];

@@ -3,7 +3,7 @@ using CsCheck;
 
 namespace CretoAkka.Core.Tests.Quorums;
 
-/// <summary>This node is n0. Liars, at most f of them, report anything in any order.</summary>
+/// <summary>This node is n0. Up to f Byzantine members report anything, in any order.</summary>
 [Trait("Decision", "D24")]
 public class PeerReportsProperties
 {
@@ -42,6 +42,6 @@ public class PeerReportsProperties
             }
         }, iter: RandomRuns.Of(10_000));
 
-    // The last members. The peer that fails, n1, is one of the f too.
+    // The last f - 1 members are Byzantine. The failed peer, n1, also counts towards f.
     private static bool IsLiar(int member, int size) => member < size && member > size - ((size - 1) / 3);
 }

@@ -4,7 +4,7 @@ using CsCheck;
 namespace CretoAkka.Core.Tests.Quorums;
 
 /// <summary>
-/// This node is n0. Correct members report what they see. Liars, at most f of them, send anything in any order.
+/// This node is n0. Correct members report what they see. Up to f Byzantine members send anything, in any order.
 /// </summary>
 [Trait("Decision", "D23")]
 public class PrimaryAdviceProperties
@@ -62,7 +62,7 @@ public class PrimaryAdviceProperties
     private static PrimaryAdvice Begin(long[] weights) => PrimaryAdvice.None
         .Under(BudgetOf.Weighing(1, FaultModel.Byzantine, weights)).Begin(Primary, 5).Suspect(true);
 
-    // As many members from the last one on as may be faulty, less the weight of those that are faulty otherwise.
+    // Picks Byzantine members, starting from the last, up to the tolerated weight minus that of other faulty members.
     private static HashSet<string> Liars(Membership members, long without)
     {
         var (liars, left) = (new HashSet<string>(), members.Rule.Faulty - without);

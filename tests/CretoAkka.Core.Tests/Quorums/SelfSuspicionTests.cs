@@ -2,7 +2,7 @@ using CretoAkka.Core.Quorums;
 
 namespace CretoAkka.Core.Tests.Quorums;
 
-/// <summary>Four members, one of which is this node: n - Q = 1, and Q less ourselves = 2.</summary>
+/// <summary>Four members, including this node. A quorum can do without one member, and needs two peers.</summary>
 [Trait("Decision", "D13")]
 public class SelfSuspicionTests
 {

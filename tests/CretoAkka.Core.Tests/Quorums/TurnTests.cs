@@ -2,7 +2,7 @@ using CretoAkka.Core.Quorums;
 
 namespace CretoAkka.Core.Tests.Quorums;
 
-/// <summary>The order in which members ask a peer that is back.</summary>
+/// <summary>The order in which members ping a peer that has recovered.</summary>
 [Trait("Decision", "D24")]
 public class TurnTests
 {

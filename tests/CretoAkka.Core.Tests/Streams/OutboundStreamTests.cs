@@ -139,7 +139,7 @@ public sealed class OutboundStreamTests
         Send(3);
         Report(0, deferral: Deferral.NoRoom);
         _stream.RewindIfMissing(marker: 1);
-        Assert.False(_stream.IsAtRest); // Only a stream that waits for a target rests.
+        Assert.False(_stream.IsAtRest); // A deferred stream is at rest only if it waits for a target.
         _stream.Send(marker: 2);
         Report(received, deferral: isStillDeferred ? Deferral.NoRoom : Deferral.None);
 

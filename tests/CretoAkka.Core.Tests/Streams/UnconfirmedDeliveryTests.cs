@@ -4,7 +4,7 @@ using CretoAkka.Core.Streams;
 
 namespace CretoAkka.Core.Tests.Streams;
 
-/// <summary>When a receiver gives up the deliveries that its target has not confirmed. Times are in seconds.</summary>
+/// <summary>The expiry of deliveries that the target has not confirmed. Times are in seconds.</summary>
 [Trait("Decision", "D30")]
 public sealed class UnconfirmedDeliveryTests
 {
