@@ -25,7 +25,8 @@ internal sealed class CallCount(PeerCircuits circuits)
             var (successes, failures) = (made.Successes - stats.Successes, made.Failures - stats.Failures);
             var voided = mayPause ? stats.Neutral : 0;
             if (successes < 0 || failures < 0 || successes + failures != voided)
-                return FormattableString.Invariant($"{peer}: made {made} successful and failed calls, but counted {stats}");
+                return FormattableString.Invariant(
+                    $"{peer}: made {made} successful and failed calls, but counted {stats}");
         }
         return null;
     }

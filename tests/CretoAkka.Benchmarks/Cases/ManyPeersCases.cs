@@ -76,7 +76,8 @@ internal sealed class ManyPeersCases : IAsyncDisposable
     }
 
     private Task<string?> CheckCounts() =>
-        Task.FromResult(_counts.Values.Select(count => count.Difference()).FirstOrDefault(difference => difference is not null));
+        Task.FromResult(
+            _counts.Values.Select(count => count.Difference()).FirstOrDefault(difference => difference is not null));
 
     private static readonly PeerId[] CalledPeers = [.. Enumerable.Range(0, Few).Select(MeasuredNode.Peer)];
 

@@ -67,7 +67,8 @@ internal sealed class RemoteCases : IAsyncDisposable
     {
         const int Few = Ahead / 10;
         var message = Proposal.Of(10_000);
-        var (session, bare, batches) = (Session(message, Few), TellWithSameSerializer(message, Few), Batches(message, Few));
+        var (session, bare, batches) =
+            (Session(message, Few), TellWithSameSerializer(message, Few), Batches(message, Few));
         return
         [
             new("remote/10kb", "10 KB to another node, acknowledged", session, bare, 1.0) { Check = CheckAllDelivered },

@@ -71,7 +71,8 @@ internal sealed class RoundCases : IAsyncDisposable
         _processes.TryGetValue(side, out var process) ? process : _processes[side] = new(side);
 
     private static string NameOf(RoundSide side) =>
-        (side.HasFlag(ThroughCircuits) ? "circuits" : "Tell") + (side.HasFlag(OnSockets) ? " on sockets" : " on DotNetty")
+        (side.HasFlag(ThroughCircuits) ? "circuits" : "Tell")
+        + (side.HasFlag(OnSockets) ? " on sockets" : " on DotNetty")
         + (side.HasFlag(DefaultSerializer) ? " with the default serializer" : "");
 
     // One run yields all figures. The first figure that is requested starts the run, and the others reuse its result.

@@ -28,7 +28,8 @@ internal sealed class BulkTransfer(int megabytes, bool usesCircuit, string hocon
     public async Task<(TimeSpan Duration, TimeSpan[] Latencies)> RunAsync()
     {
         var (sender, receiver) = (Start("a", DelayedLink.SenderPort), Start("b", DelayedLink.ReceiverPort));
-        var address = receiver.ActorOf(Props.Create(() => new Sink(this)), "sink").Path.ToStringWithAddress(receiver.Provider.DefaultAddress);
+        var address = receiver.ActorOf(Props.Create(() => new Sink(this)), "sink")
+            .Path.ToStringWithAddress(receiver.Provider.DefaultAddress);
         var circuits = PeerCircuits.Get(sender);
         if (usesCircuit)
             circuits.AddPeer("b", address);

@@ -16,14 +16,17 @@ internal static class LinkCommand
     {
         if (args is not ([] or ["--sockets"]) || !OperatingSystem.IsLinux())
         {
-            await Console.Error.WriteLineAsync("usage: link [--sockets]. It needs Linux, with unshare, ip and /dev/net/tun.");
+            await Console.Error.WriteLineAsync(
+                "usage: link [--sockets]. It needs Linux, with unshare, ip and /dev/net/tun.");
             return 2;
         }
 
         // In a new namespace, no interface has an address yet.
-        if (NetworkInterface.GetAllNetworkInterfaces().Any(device => device.GetIPProperties().UnicastAddresses.Count > 0))
+        if (NetworkInterface.GetAllNetworkInterfaces()
+            .Any(device => device.GetIPProperties().UnicastAddresses.Count > 0))
         {
-            using var inner = Process.Start("unshare", ["-rn", "dotnet", typeof(LinkCommand).Assembly.Location, "link", .. args]);
+            using var inner = Process.Start(
+                "unshare", ["-rn", "dotnet", typeof(LinkCommand).Assembly.Location, "link", .. args]);
             await inner.WaitForExitAsync();
             return inner.ExitCode;
         }

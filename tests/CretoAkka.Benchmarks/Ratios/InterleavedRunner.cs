@@ -14,7 +14,8 @@ internal sealed class InterleavedRunner(int rounds)
         Workload[] workloads = [.. together.SelectMany(comparison => comparison.Workloads).Distinct()];
         var times = new int[workloads.Length];
         for (var i = 0; i < workloads.Length; i++)
-            times[i] = await Times(together.First(comparison => comparison.Workloads.Contains(workloads[i])), workloads[i]);
+            times[i] = await Times(
+                together.First(comparison => comparison.Workloads.Contains(workloads[i])), workloads[i]);
 
         var count = together.Min(Rounds);
         var samples = workloads.ToDictionary(workload => workload, _ => new List<Sample>(count));

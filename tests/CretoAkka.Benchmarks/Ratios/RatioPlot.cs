@@ -22,7 +22,8 @@ internal static class RatioPlot
         var names = new CategoryAxis { Position = AxisPosition.Left };
         names.Labels.AddRange(rows.Select(row => row.Name));
         model.Axes.Add(names);
-        model.Annotations.Add(new LineAnnotation { Type = LineAnnotationType.Vertical, X = 1, Color = OxyColors.Firebrick });
+        model.Annotations.Add(
+            new LineAnnotation { Type = LineAnnotationType.Vertical, X = 1, Color = OxyColors.Firebrick });
         model.Series.Add(Intervals(rows));
         model.Series.Add(Medians(rows));
         return new SvgExporter { Width = 900, Height = Frame + RowHeight * rows.Length }.ExportToString(model);

@@ -69,7 +69,8 @@ internal sealed record Batch(IReadOnlyList<byte[]> Messages)
         {
             foreach (var one in ((Batch)message).Messages)
             {
-                var read = _serialization.Deserialize(one, ProposalSerializer.Number, ProposalSerializer.ProposalManifest);
+                var read = _serialization.Deserialize(
+                    one, ProposalSerializer.Number, ProposalSerializer.ProposalManifest);
                 target.Tell(read, ActorRefs.NoSender);
                 (_messages, _bytes) = (_messages + 1, _bytes + one.Length);
             }

@@ -90,7 +90,8 @@ internal sealed class RemotePair : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _sockets.ForEach(socket => socket.Dispose());
-        _receiver.EventStream.SetLogLevel((Akka.Event.LogLevel)int.MaxValue); // Akka logs the sender's shutdown as an error.
+        // Akka logs the sender's shutdown as an error.
+        _receiver.EventStream.SetLogLevel((Akka.Event.LogLevel)int.MaxValue);
         await _sender.Terminate();
         await _receiver.Terminate();
     }

@@ -52,7 +52,8 @@ internal sealed class FrameCounter : ITransportAdapterProvider
     private sealed class Associations(IAssociationEventListener above) : IAssociationEventListener
     {
         public void Notify(IAssociationEvent ev) =>
-            above.Notify(ev is InboundAssociation inbound ? new InboundAssociation(new Handle(inbound.Association)) : ev);
+            above.Notify(
+                ev is InboundAssociation inbound ? new InboundAssociation(new Handle(inbound.Association)) : ev);
     }
 
     private sealed class Handle : AssociationHandle

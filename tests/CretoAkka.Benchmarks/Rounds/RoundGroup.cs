@@ -48,7 +48,8 @@ internal sealed class RoundGroup(RoundShape shape, RoundSide side) : IAsyncDispo
     /// <summary>Runs rounds for a while, and returns the cost of one.</summary>
     public async Task<RoundCost> Run(TimeSpan length)
     {
-        var (cpu, bytes, frames) = (Environment.CpuUsage.TotalTime, GC.GetTotalAllocatedBytes(precise: true), FrameCounter.Frames);
+        var (cpu, bytes, frames) =
+            (Environment.CpuUsage.TotalTime, GC.GetTotalAllocatedBytes(precise: true), FrameCounter.Frames);
         var senders = shape.Pattern == RoundPattern.AllToAll ? shape.Nodes : 1;
         var run = new RoundRun(length, senders);
         await (shape.Pattern == RoundPattern.Ask ? Ask(run) : Tell(run, senders));
@@ -93,7 +94,8 @@ internal sealed class RoundGroup(RoundShape shape, RoundSide side) : IAsyncDispo
 
     private async Task<IActorRef> Reach(int node, int peer)
     {
-        var path = _replicas[peer].Path.ToStringWithAddress(((ExtendedActorSystem)_systems[peer]).Provider.DefaultAddress);
+        var path = _replicas[peer].Path
+            .ToStringWithAddress(((ExtendedActorSystem)_systems[peer]).Provider.DefaultAddress);
         var remote = await _systems[node].ActorSelection(path).ResolveOne(Timeout);
         if (!HasCircuits)
             return remote;

@@ -21,7 +21,8 @@ internal sealed class RoundProcess(RoundSide side) : IAsyncDisposable
             UseShellExecute = false,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
-            Environment = { ["DOTNET_gcConcurrent"] = "1" }, // The runtime's default, which the other benchmarks turn off.
+            // The runtime's default, which the other benchmarks turn off.
+            Environment = { ["DOTNET_gcConcurrent"] = "1" },
         })!;
 
     /// <summary>The main loop of the process.</summary>
@@ -34,7 +35,8 @@ internal sealed class RoundProcess(RoundSide side) : IAsyncDisposable
         {
             if (group?.Shape.Name != name)
                 group = await Replace(group, RoundShape.All.Single(shape => shape.Name == name), side);
-            await answers.WriteLineAsync(JsonSerializer.Serialize(await group.Run(RunLength + (2 * group.Shape.Pause))));
+            await answers.WriteLineAsync(
+                JsonSerializer.Serialize(await group.Run(RunLength + (2 * group.Shape.Pause))));
         }
     }
 
@@ -42,7 +44,8 @@ internal sealed class RoundProcess(RoundSide side) : IAsyncDisposable
     {
         await _process.StandardInput.WriteLineAsync(shape.Name);
         return JsonSerializer.Deserialize<RoundCost>(
-            await _process.StandardOutput.ReadLineAsync() ?? throw new InvalidOperationException($"The process for {side} has ended."))!;
+            await _process.StandardOutput.ReadLineAsync()
+            ?? throw new InvalidOperationException($"The process for {side} has ended."))!;
     }
 
     public async ValueTask DisposeAsync()

@@ -70,7 +70,8 @@ internal sealed class EndToEnd : IAsyncDisposable
     private async Task<JsonElement> LoadAsync(int clients, TimeSpan length)
     {
         using var load = Start([
-            "load", .. _urls.SelectMany(url => new[] { "--url", url }), "--keys", Path.Combine(_folder.FullName, "keys"),
+            "load", .. _urls.SelectMany(url => new[] { "--url", url }),
+            "--keys", Path.Combine(_folder.FullName, "keys"),
             "--clients", clients.ToString(CultureInfo.InvariantCulture), "--duration",
             string.Create(CultureInfo.InvariantCulture, $"{length.TotalSeconds:0}s")]);
         var output = await load.StandardOutput.ReadToEndAsync();

@@ -101,7 +101,8 @@ public class CircuitBackoffTests
     [InlineData(1.99, 60)]
     [InlineData(2.0, 30)]
     [InlineData(100.0, 30)]
-    public void Each_full_timeout_closed_without_a_failure_lowers_the_back_off_by_one_step(double timeouts, int nextSeconds)
+    public void Each_full_timeout_closed_without_a_failure_lowers_the_back_off_by_one_step(
+        double timeouts, int nextSeconds)
     {
         var play = Doubling().Opened();
         FailAProbe(play);

@@ -26,12 +26,14 @@ internal static class CircuitGraph
         return Draw(causes);
     }
 
-    // The specification has no kinds of failure, early probes or returning peers, so the real circuit takes these steps.
+    // The specification has no kinds of failure, early probes or returning peers, so the real circuit takes these
+    // steps.
     private static IEnumerable<(Circuit Before, Circuit After)> BeyondTheSpecification(CircuitPolicy policy)
     {
         var closed = Circuit.Create(policy);
         Circuit Fail(FailureCause cause) =>
-            closed.Step(CircuitInput.Fail(closed.Generation, cause: cause, rateExceeded: true), TimeSpan.Zero, policy).Next;
+            closed.Step(CircuitInput.Fail(closed.Generation, cause: cause, rateExceeded: true), TimeSpan.Zero, policy)
+                .Next;
         var open = Fail(FailureCause.Disconnected);
         yield return (closed, open);
         yield return (closed, Fail(FailureCause.Stuck));
@@ -50,7 +52,9 @@ internal static class CircuitGraph
     }
 
     private static void Add(
-        SortedDictionary<(string From, string To), SortedSet<string>> edges, (string, string) edge, TransitionCause cause)
+        SortedDictionary<(string From, string To), SortedSet<string>> edges,
+        (string, string) edge,
+        TransitionCause cause)
     {
         if (!edges.TryGetValue(edge, out var causes))
             edges.Add(edge, causes = new SortedSet<string>(StringComparer.Ordinal));

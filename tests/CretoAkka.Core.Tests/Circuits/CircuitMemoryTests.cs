@@ -23,7 +23,8 @@ public class CircuitMemoryTests
     [Fact]
     public void A_half_open_circuit_is_remembered_as_due_for_a_probe()
     {
-        var probing = Restored.Elapse(Seconds(15), Policy).Step(CircuitInput.Admit(Seconds(1)), Seconds(15), Policy).Next;
+        var probing = Restored.Elapse(Seconds(15), Policy)
+            .Step(CircuitInput.Admit(Seconds(1)), Seconds(15), Policy).Next;
 
         Assert.Equal((CircuitState.HalfOpen, TimeSpan.Zero), (probing.State, probing.Remember(Seconds(15))!.Left));
     }

@@ -18,45 +18,47 @@ public class CircuitProperties
     private static readonly int Histories = RandomRuns.Of(5_000);
 
     [Fact]
-    public void The_circuit_agrees_with_its_reference_model_after_every_step() => CircuitHistory.Any.Seeded().Sample(history =>
-    {
-        var world = new CircuitWorld(history.Policy);
-        var circuit = Circuit.Create(history.Policy, now: world.Now);
-        var twin = new CircuitModel(history.Policy, world.Now);
-
-        foreach (var step in history.Steps)
+    public void The_circuit_agrees_with_its_reference_model_after_every_step() =>
+        CircuitHistory.Any.Seeded().Sample(history =>
         {
-            var happened = world.Next(step, circuit);
-            var did = circuit.Step(happened.Input, happened.At, world.Policy);
-            circuit = did.Next;
-            world.After(did);
+            var world = new CircuitWorld(history.Policy);
+            var circuit = Circuit.Create(history.Policy, now: world.Now);
+            var twin = new CircuitModel(history.Policy, world.Now);
 
-            Assert.Equal(twin.Happen(happened, world.Policy), (did.Reply, did.Observed));
-            AssertSame(twin, circuit, world.Now);
-        }
-    }, iter: Histories);
+            foreach (var step in history.Steps)
+            {
+                var happened = world.Next(step, circuit);
+                var did = circuit.Step(happened.Input, happened.At, world.Policy);
+                circuit = did.Next;
+                world.After(did);
+
+                Assert.Equal(twin.Happen(happened, world.Policy), (did.Reply, did.Observed));
+                AssertSame(twin, circuit, world.Now);
+            }
+        }, iter: Histories);
 
     [Fact]
-    public void The_result_does_not_depend_on_when_the_circuit_is_read() => CircuitHistory.Any.Seeded().Sample(history =>
-    {
-        var world = new CircuitWorld(history.Policy);
-        var seldom = Circuit.Create(history.Policy, now: world.Now);
-        var often = seldom;
-
-        foreach (var step in history.Steps)
+    public void The_result_does_not_depend_on_when_the_circuit_is_read() =>
+        CircuitHistory.Any.Seeded().Sample(history =>
         {
-            var before = world.Now;
-            var happened = world.Next(step, seldom);
-            for (var at = before; at < happened.At; at += (happened.At - before) / 7 + TimeSpan.FromTicks(1))
-                often = often.Step(CircuitInput.Tick, at, world.Policy).Next;
-            often = often.Step(happened.Input, happened.At, world.Policy).Next;
-            var did = seldom.Step(happened.Input, happened.At, world.Policy);
-            seldom = did.Next;
-            world.After(did);
+            var world = new CircuitWorld(history.Policy);
+            var seldom = Circuit.Create(history.Policy, now: world.Now);
+            var often = seldom;
 
-            Assert.Equal(seldom, often);
-        }
-    }, iter: Histories / 2);
+            foreach (var step in history.Steps)
+            {
+                var before = world.Now;
+                var happened = world.Next(step, seldom);
+                for (var at = before; at < happened.At; at += (happened.At - before) / 7 + TimeSpan.FromTicks(1))
+                    often = often.Step(CircuitInput.Tick, at, world.Policy).Next;
+                often = often.Step(happened.Input, happened.At, world.Policy).Next;
+                var did = seldom.Step(happened.Input, happened.At, world.Policy);
+                seldom = did.Next;
+                world.After(did);
+
+                Assert.Equal(seldom, often);
+            }
+        }, iter: Histories / 2);
 
     [Fact]
     public void The_counters_balance_and_every_permit_is_returned()

@@ -97,7 +97,8 @@ public class CircuitSpecTests(ITestOutputHelper output)
 
         output.WriteLine(graph);
         var causes = graph.Split('\n').SelectMany(line => line.Split([": ", ", "], StringSplitOptions.None).Skip(1));
-        Assert.Equal([nameof(TransitionCause.None)], Enum.GetNames<TransitionCause>().Except(causes, StringComparer.Ordinal));
+        Assert.Equal(
+            [nameof(TransitionCause.None)], Enum.GetNames<TransitionCause>().Except(causes, StringComparer.Ordinal));
         Assert.Contains("    ForcedOpen --> HalfOpen: ForceExpired\n", graph, StringComparison.Ordinal);
         Assert.Contains("    Quarantined --> HalfOpen: QuarantineReleased\n", graph, StringComparison.Ordinal);
     }

@@ -70,7 +70,8 @@ internal sealed class CircuitWorld(CircuitPolicy policy)
     private TimeSpan? Time(HistoryStep step) => step.What switch
     {
         Happening.Admit => TimeSpan.FromMilliseconds(step.Choice * 10),
-        Happening.ReportFailure or Happening.ReportSuccess => step.Odd ? null : Now - TimeSpan.FromMilliseconds(step.Choice),
+        Happening.ReportFailure or Happening.ReportSuccess =>
+            step.Odd ? null : Now - TimeSpan.FromMilliseconds(step.Choice),
         _ => step.Choice % 4 == 0 ? null : TimeSpan.FromMilliseconds(step.Choice),
     };
 

@@ -33,7 +33,10 @@ public sealed class TimeoutFloorTests
     [InlineData(5400, 0)]
     public void Each_slow_answer_counts_for_30_to_60_minutes(int second, int expected)
     {
-        var floor = TimeoutFloor.None.OnAnswer(Seconds(2), Seconds(1799)).OnAnswer(Seconds(1), Seconds(1800)).OnAnswer(Seconds(0.5), Seconds(1801));
+        var floor = TimeoutFloor.None
+            .OnAnswer(Seconds(2), Seconds(1799))
+            .OnAnswer(Seconds(1), Seconds(1800))
+            .OnAnswer(Seconds(0.5), Seconds(1801));
 
         Assert.Equal(Seconds(expected), floor.At(Seconds(second)));
     }

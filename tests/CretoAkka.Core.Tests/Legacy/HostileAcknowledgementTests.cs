@@ -21,10 +21,12 @@ public class HostileAcknowledgementTests
     public void A_wrong_nonce_is_ignored() => AssertRefused(AckVerdict.WrongNonce, Honest with { Nonce = 8 });
 
     [Fact]
-    public void Acknowledging_a_number_that_was_never_sent_is_BeyondSent() => AssertRefused(AckVerdict.BeyondSent, Honest with { Highest = 11 });
+    public void Acknowledging_a_number_that_was_never_sent_is_BeyondSent() =>
+        AssertRefused(AckVerdict.BeyondSent, Honest with { Highest = 11 });
 
     [Fact]
-    public void Acknowledging_a_marker_that_was_never_sent_is_BeyondSent() => AssertRefused(AckVerdict.BeyondSent, Honest with { Marker = 2 });
+    public void Acknowledging_a_marker_that_was_never_sent_is_BeyondSent() =>
+        AssertRefused(AckVerdict.BeyondSent, Honest with { Marker = 2 });
 
     [Fact]
     public void A_new_incarnation_is_detected_against_the_first_known_one()

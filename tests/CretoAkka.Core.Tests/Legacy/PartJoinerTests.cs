@@ -75,33 +75,34 @@ public sealed class PartJoinerTests
 
     [Fact]
     public void For_any_input_memory_stays_within_the_message_limit_and_only_whole_messages_come_out() =>
-        Gen.Select(Gen.Long[1, 4], WildIndex, WildIndex, Gen.Int[0, 60], Gen.Int[0, 9]).Array[200].Seeded().Sample(parts =>
-        {
-            var joiner = new PartJoiner(Most);
-            var taken = new List<(MessagePart Part, byte[] Data)>();
-            var number = 0L;
-            foreach (var (first, index, count, bytes, kind) in parts)
+        Gen.Select(Gen.Long[1, 4], WildIndex, WildIndex, Gen.Int[0, 60], Gen.Int[0, 9]).Array[200]
+            .Seeded().Sample(parts =>
             {
-                number++;
-                var honest = taken is [.., var last] && !last.Part.IsLast
-                    ? last.Part.Next()
-                    : new(number, 0, 2 + index % 2);
-                var part = kind < 6 ? honest : new MessagePart(number - first + 1, index, count);
-                if (kind == 9)
-                    joiner.Abandon(number - first);
-                var data = Enumerable.Repeat((byte)number, bytes).ToArray();
-                if (!joiner.TryAdd(number, part, data, out var message))
-                    continue;
-                taken.Add((part, data));
-                Assert.InRange(joiner.Bytes, 0, Most);
-                if (message is null)
-                    continue;
-                var whole = taken.TakeLast(part.Count).ToList();
-                Assert.Equal(Enumerable.Range(0, part.Count), whole.Select(p => p.Part.Index));
-                Assert.Single(whole.Select(p => p.Part.First).Distinct());
-                Assert.Equal(whole.SelectMany(p => p.Data), message);
-            }
-        });
+                var joiner = new PartJoiner(Most);
+                var taken = new List<(MessagePart Part, byte[] Data)>();
+                var number = 0L;
+                foreach (var (first, index, count, bytes, kind) in parts)
+                {
+                    number++;
+                    var honest = taken is [.., var last] && !last.Part.IsLast
+                        ? last.Part.Next()
+                        : new(number, 0, 2 + index % 2);
+                    var part = kind < 6 ? honest : new MessagePart(number - first + 1, index, count);
+                    if (kind == 9)
+                        joiner.Abandon(number - first);
+                    var data = Enumerable.Repeat((byte)number, bytes).ToArray();
+                    if (!joiner.TryAdd(number, part, data, out var message))
+                        continue;
+                    taken.Add((part, data));
+                    Assert.InRange(joiner.Bytes, 0, Most);
+                    if (message is null)
+                        continue;
+                    var whole = taken.TakeLast(part.Count).ToList();
+                    Assert.Equal(Enumerable.Range(0, part.Count), whole.Select(p => p.Part.Index));
+                    Assert.Single(whole.Select(p => p.Part.First).Distinct());
+                    Assert.Equal(whole.SelectMany(p => p.Data), message);
+                }
+            });
 
     private bool Add(long number, MessagePart part, int bytes = 1) =>
         _joiner.TryAdd(number, part, new byte[bytes], out _);

@@ -27,7 +27,9 @@ public abstract class SenderWorld
 
     protected AckResult<int> TakeUndeliverable(
         long highest, long marker, NumberRange undeliverable, params NumberRange[] unreadable) =>
-        Take(new Acknowledgement(Nonce, 1, marker, highest, [], [undeliverable]) { Unreadable = [.. unreadable] }, Ms(1));
+        Take(
+            new Acknowledgement(Nonce, 1, marker, highest, [], [undeliverable]) { Unreadable = [.. unreadable] },
+            Ms(1));
 
     private AckResult<int> Take(Acknowledgement acknowledgement, TimeSpan now)
     {

@@ -12,7 +12,8 @@ public class SessionLossTests : SenderWorld
     [InlineData(30, 3, MarkerOutcome.Success)]
     [InlineData(1, 1, MarkerOutcome.Loss)]
     [InlineData(0, 0, MarkerOutcome.Success)]
-    public void A_marker_succeeds_with_up_to_a_tenth_of_its_messages_missing(int sent, int missing, MarkerOutcome outcome)
+    public void A_marker_succeeds_with_up_to_a_tenth_of_its_messages_missing(
+        int sent, int missing, MarkerOutcome outcome)
     {
         Send(sent);
         Sender.Mark(Ms(0), T);

@@ -11,7 +11,8 @@ internal sealed class UnorderedPeer : LinkPeer
 
     public override SessionPolicy Agreed(SessionPolicy own) => own;
 
-    public override void Open(SessionPolicy policy, ulong nonce, long process) => (_receiver, Nonce) = (new(policy, nonce, process), nonce);
+    public override void Open(SessionPolicy policy, ulong nonce, long process) =>
+        (_receiver, Nonce) = (new(policy, nonce, process), nonce);
 
     public override void Receive(LinkFrame<string> frame, TimeSpan now)
     {

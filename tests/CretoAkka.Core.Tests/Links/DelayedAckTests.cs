@@ -50,7 +50,9 @@ public sealed class DelayedAckTests : OrderedLinkWorld
         Pass(Ms(pause));
         Send(Many(200));
 
-        Assert.Equal([isUrgent, isUrgent], Frames.Where(frame => !frame.Messages.IsEmpty).Select(frame => frame.Position!.Ack == Immediate));
+        Assert.Equal(
+            [isUrgent, isUrgent],
+            Frames.Where(frame => !frame.Messages.IsEmpty).Select(frame => frame.Position!.Ack == Immediate));
     }
 
     [Fact]
@@ -115,7 +117,8 @@ public sealed class DelayedAckTests : OrderedLinkWorld
     [InlineData(97, Kilobyte, true)]
     [InlineData(1536, 1, false)]
     [InlineData(1537, 1, true)]
-    public void A_frame_that_leaves_less_than_a_quarter_of_the_window_asks_for_an_immediate_answer(int messages, int bytes, bool isUrgent)
+    public void A_frame_that_leaves_less_than_a_quarter_of_the_window_asks_for_an_immediate_answer(
+        int messages, int bytes, bool isUrgent)
     {
         foreach (var some in Many(messages).Chunk(500))
             Send(some, bytes);
@@ -135,7 +138,8 @@ public sealed class DelayedAckTests : OrderedLinkWorld
         Enqueue("urgent", 10, new() { Class = MessageClass.Critical });
         Acknowledge();
 
-        Assert.Equal(Immediate, Frames.Single(frame => frame is { Marker: > 0, Messages: [{ Item: "urgent" }] }).Position!.Ack);
+        Assert.Equal(
+            Immediate, Frames.Single(frame => frame is { Marker: > 0, Messages: [{ Item: "urgent" }] }).Position!.Ack);
     }
 
     [Theory]
@@ -250,7 +254,8 @@ public sealed class DelayedAckTests : OrderedLinkWorld
         Acknowledge();
         Pass(Ms(200));
         Take(PeersAck() with { Delay = Ms(20) });
-        Assert.EndsWith("0.16 frame [] from 3 with marker 2\n0.2 success after 0.04 s", Trace(), StringComparison.Ordinal);
+        Assert.EndsWith(
+            "0.16 frame [] from 3 with marker 2\n0.2 success after 0.04 s", Trace(), StringComparison.Ordinal);
     }
 
     private void SendMarked()

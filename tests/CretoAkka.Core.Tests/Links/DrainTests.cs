@@ -4,7 +4,10 @@ using CretoAkka.Core.Sessions;
 
 namespace CretoAkka.Core.Tests.Links;
 
-/// <summary>Under constant load, a link pauses until its data has arrived, to measure the round trip. The last measurement is due for renewal.</summary>
+/// <summary>
+/// Under constant load, a link pauses until its data has arrived, to measure the round trip. The last measurement is
+/// due for renewal.
+/// </summary>
 [Trait("Decision", "D15")]
 public sealed class DrainTests : OrderedLinkWorld
 {
@@ -24,7 +27,8 @@ public sealed class DrainTests : OrderedLinkWorld
         Assert.Empty(Frames);
 
         AcknowledgeFrames(1);
-        Assert.Equal([(0, 2), (32, 0), (32, 0), (8, 0L)], Frames.Select(frame => (frame.Messages.Length, frame.Marker)));
+        Assert.Equal(
+            [(0, 2), (32, 0), (32, 0), (8, 0L)], Frames.Select(frame => (frame.Messages.Length, frame.Marker)));
     }
 
     [Fact]

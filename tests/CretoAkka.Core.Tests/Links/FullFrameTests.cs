@@ -44,7 +44,8 @@ public abstract class FullFrameTests(LinkPeer peer) : LinkWorld(peer, windowByte
         Send(Many(900), 100);
         Send(Many(900), 100);
         Assert.InRange(Link.Outstanding, Window / 100 - FrameMessages, Window / 100);
-        Assert.All(Frames.SkipLast(1), frame => Assert.InRange(frame.Messages.Length, 900 % FrameMessages, FrameMessages));
+        Assert.All(
+            Frames.SkipLast(1), frame => Assert.InRange(frame.Messages.Length, 900 % FrameMessages, FrameMessages));
     }
 
     [Fact]

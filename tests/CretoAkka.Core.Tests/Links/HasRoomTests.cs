@@ -17,7 +17,8 @@ public sealed class HasRoomTests : OrderedLinkWorld
     [InlineData(0, 1, 16 * Kilobyte, true)]
     [InlineData(0, 1, (16 * Kilobyte) + 1, false)]
     [InlineData(1, 1, Kilobyte, false)]
-    public void There_is_room_if_the_messages_fit_into_the_window_or_a_single_one_into_a_chunk(int inFlight, int waiting, int bytes, bool hasRoom)
+    public void There_is_room_if_the_messages_fit_into_the_window_or_a_single_one_into_a_chunk(
+        int inFlight, int waiting, int bytes, bool hasRoom)
     {
         Send(Many(inFlight, "sent "), bytes);
         foreach (var message in Many(waiting))

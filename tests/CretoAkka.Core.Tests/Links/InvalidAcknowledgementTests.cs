@@ -4,7 +4,9 @@ using CretoAkka.Core.Sessions;
 
 namespace CretoAkka.Core.Tests.Links;
 
-/// <summary>Acknowledgements that no correct peer of the current wire version sends. Two messages and one marker are in flight.</summary>
+/// <summary>
+/// Acknowledgements that no correct peer of the current wire version sends. Two messages and one marker are in flight.
+/// </summary>
 [Trait("Decision", "D18")]
 public sealed class InvalidAcknowledgementTests : OrderedLinkWorld
 {
@@ -51,7 +53,8 @@ public sealed class InvalidAcknowledgementTests : OrderedLinkWorld
     [Fact]
     public void An_authenticated_acknowledgement_cannot_come_from_another_process()
     {
-        Assert.Equal(AckVerdict.Malformed, Link.Take(PeersAck() with { Incarnation = Process + 1 }, isProven: true, Now));
+        Assert.Equal(
+            AckVerdict.Malformed, Link.Take(PeersAck() with { Incarnation = Process + 1 }, isProven: true, Now));
     }
 
     [Fact]
@@ -109,7 +112,8 @@ public sealed class InvalidAcknowledgementTests : OrderedLinkWorld
     [InlineData(0.0, 2, "success")]
     [InlineData(1.1, 2, "heard")]
     [InlineData(0.0, 0, "heard")]
-    public void Only_a_marker_that_succeeds_makes_the_pings_of_a_peer_count_again_after_a_contradiction(double latency, long arrived, string outcome)
+    public void Only_a_marker_that_succeeds_makes_the_pings_of_a_peer_count_again_after_a_contradiction(
+        double latency, long arrived, string outcome)
     {
         AcknowledgeUnsent();
         Welcome();

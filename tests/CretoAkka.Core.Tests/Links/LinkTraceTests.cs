@@ -5,9 +5,9 @@ using CretoAkka.Core.Sessions;
 namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>
-/// Golden traces of everything that a link does in typical scenarios, in order and to the millisecond. These
-/// traces are the same for every wire version. After an intended change of the rules, copy the new trace from the output
-/// of the failed test.
+/// Golden traces of everything that a link does in typical scenarios, in order and to the millisecond. These traces are
+/// the same for every wire version. After an intended change of the rules, copy the new trace from the output of the
+/// failed test.
 /// </summary>
 [Trait("Decision", "D18")]
 public abstract class LinkTraceTests(LinkPeer peer) : LinkWorld(peer)

@@ -66,7 +66,10 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
 
     protected SessionPolicy Policy { get; private set; }
 
-    /// <summary>The timeout that the circuit proposes. It has an effect only after a test has widened the bounds in the settings.</summary>
+    /// <summary>
+    /// The timeout that the circuit proposes. It has an effect only after a test has widened the bounds in the
+    /// settings.
+    /// </summary>
     protected TimeSpan AdaptiveTimeout { get; set; } = T;
 
     /// <summary>The timeout of the last ping or marker for which the link requested a permit.</summary>
@@ -133,7 +136,8 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
         ((IPeerWay<string>)this).Ended(result.Ended);
     }
 
-    protected void AdvanceWatermark(string lane, long instance) => ((IPeerWay<string>)this).Ended(_queue.AdvanceWatermark(lane, instance));
+    protected void AdvanceWatermark(string lane, long instance) =>
+        ((IPeerWay<string>)this).Ended(_queue.AdvanceWatermark(lane, instance));
 
     protected void ApplySettings(SessionPolicy changed) => Link.Follow(Policy = _peer.Agreed(changed));
 
@@ -226,7 +230,9 @@ public abstract class LinkWorld : ICircuitDoor<long>, IPeerWay<string>
         InTransit.RemoveRange(0, frames);
     }
 
-    /// <summary>Lets the first frames in transit arrive, and returns the peer's acknowledgement without passing it to the link.</summary>
+    /// <summary>
+    /// Lets the first frames in transit arrive, and returns the peer's acknowledgement without passing it to the link.
+    /// </summary>
     protected Acknowledgement PeersAck(int frames = int.MaxValue)
     {
         Arrive(frames);

@@ -2,7 +2,9 @@ using CretoAkka.Core.Queues;
 
 namespace CretoAkka.Core.Tests.Links;
 
-/// <summary>A peer that makes progress is alive. The timeout is one second. Times count from the last call of Mark.</summary>
+/// <summary>
+/// A peer that makes progress is alive. The timeout is one second. Times count from the last call of Mark.
+/// </summary>
 [Trait("Decision", "D18")]
 public sealed class MarkerDeadlineTests : OrderedLinkWorld
 {
@@ -66,7 +68,11 @@ public sealed class MarkerDeadlineTests : OrderedLinkWorld
             Pass(T / 5);
             Arrive();
             Peer.Process(1, Now);
-            Take(PeersAck() with { Marker = answered, WaitingMarker = Frames.FindLast(frame => frame.Marker > 0)!.Marker });
+            Take(PeersAck() with
+            {
+                Marker = answered,
+                WaitingMarker = Frames.FindLast(frame => frame.Marker > 0)!.Marker
+            });
         }
 
         Assert.Equal((Link.Progress.LastMarker - answered - 8192, 0), (Ignored, Circuit.FailureRuns.Session));
@@ -107,7 +113,8 @@ public sealed class MarkerDeadlineTests : OrderedLinkWorld
     [Theory]
     [InlineData(2 * Kilobyte, 1.4)]
     [InlineData((2 * Kilobyte) + 1, 1.7)]
-    public void Only_a_marker_with_at_most_4_KiB_ahead_of_it_shows_that_the_round_trip_has_grown(int bytes, double expected)
+    public void Only_a_marker_with_at_most_4_KiB_ahead_of_it_shows_that_the_round_trip_has_grown(
+        int bytes, double expected)
     {
         Open(roundTrip: 0.1);
         Send("urgent", 2 * Kilobyte, MessageClass.Critical);

@@ -4,7 +4,9 @@ using CretoAkka.Core.Sessions;
 
 namespace CretoAkka.Core.Tests.Links;
 
-/// <summary>A reply keeps its class and its order, unless that would block it. The window holds eight messages.</summary>
+/// <summary>
+/// A reply keeps its class and its order, unless that would block it. The window holds eight messages.
+/// </summary>
 [Trait("Decision", "D18")]
 public sealed class MessagePickerTests : OrderedLinkWorld
 {
@@ -57,7 +59,8 @@ public sealed class MessagePickerTests : OrderedLinkWorld
     [InlineData(MessageClass.Normal, MessageClass.Critical)]
     [InlineData(MessageClass.Bulk, MessageClass.Critical, MessageClass.Normal)]
     [InlineData(MessageClass.Bulk, MessageClass.Critical, MessageClass.Normal, MessageClass.Bulk)]
-    public void A_reply_takes_the_highest_stream_that_is_not_blocked_or_else_the_lowest(MessageClass expected, params MessageClass[] blocked)
+    public void A_reply_takes_the_highest_stream_that_is_not_blocked_or_else_the_lowest(
+        MessageClass expected, params MessageClass[] blocked)
     {
         Defer(blocked);
         Send("to ask", 10, ToAsk with { Class = MessageClass.Critical });
@@ -94,7 +97,8 @@ public sealed class MessagePickerTests : OrderedLinkWorld
     [Theory]
     [InlineData(7, MessageClass.Normal)]
     [InlineData(8, MessageClass.Critical)]
-    public void A_reply_to_an_Ask_passes_unconfirmed_messages_only_if_they_fill_the_window(int unconfirmed, MessageClass expected)
+    public void A_reply_to_an_Ask_passes_unconfirmed_messages_only_if_they_fill_the_window(
+        int unconfirmed, MessageClass expected)
     {
         (Peer.NeedsConfirmation, Peer.Target.IsPaused) = (true, true);
         Send(Many(unconfirmed));

@@ -16,7 +16,8 @@ public sealed class OrderedFrameBuilderTests : OrderedLinkWorld
         Enqueue("vote", 10, default);
         Send("urgent", of: MessageClass.Critical);
 
-        Assert.Equal([new(1, "urgent"), new(1, "vote"), new(1, "bulk")], Frames.Select(frame => Assert.Single(frame.Messages)));
+        Assert.Equal(
+            [new(1, "urgent"), new(1, "vote"), new(1, "bulk")], Frames.Select(frame => Assert.Single(frame.Messages)));
         Assert.Equal([false, false, true], Frames.Select(frame => frame.IsBulk));
     }
 
@@ -69,7 +70,8 @@ public sealed class OrderedFrameBuilderTests : OrderedLinkWorld
     [InlineData(MessageClass.Normal, 128, 32)]
     [InlineData(MessageClass.Critical, 1024, 76)]
     [InlineData(MessageClass.Bulk, 1024, 16)]
-    public void A_chunk_has_a_quarter_of_its_window_but_at_least_16_KiB_and_at_most_what_a_frame_may_have(MessageClass of, int window, int expected)
+    public void A_chunk_has_a_quarter_of_its_window_but_at_least_16_KiB_and_at_most_what_a_frame_may_have(
+        MessageClass of, int window, int expected)
     {
         ApplySettings(Policy with { WindowBytes = window * Kilobyte, FrameMaxBytes = 76 * Kilobyte });
         Send("large", 500 * Kilobyte, of);
@@ -83,7 +85,12 @@ public sealed class OrderedFrameBuilderTests : OrderedLinkWorld
     [Fact]
     public void Bulk_chunks_grow_with_their_window_up_to_the_largest_frame()
     {
-        Link.Follow(Policy with { WindowMaxBytes = 1024 * Kilobyte, FrameMaxBytes = 40 * Kilobyte, ChunkMaxBytes = 76 * Kilobyte });
+        Link.Follow(Policy with
+        {
+            WindowMaxBytes = 1024 * Kilobyte,
+            FrameMaxBytes = 40 * Kilobyte,
+            ChunkMaxBytes = 76 * Kilobyte
+        });
         Send("state", 1000 * Kilobyte, MessageClass.Bulk);
         while (!Ends.ContainsKey("state"))
             Acknowledge();
@@ -114,13 +121,15 @@ public sealed class OrderedFrameBuilderTests : OrderedLinkWorld
         Enqueue("bulk", 10, new() { Class = MessageClass.Bulk });
         Acknowledge();
 
-        Assert.Equal([(5, 5), (0, 0), (6, 2), (1, 0)], Frames.Select(frame => (frame.Messages.Length, frame.Position!.Weight)));
+        Assert.Equal(
+            [(5, 5), (0, 0), (6, 2), (1, 0)], Frames.Select(frame => (frame.Messages.Length, frame.Position!.Weight)));
     }
 
     [Theory]
     [InlineData(9, 0)]
     [InlineData(8, 1)]
-    public void A_marker_fails_if_more_than_a_tenth_of_the_messages_since_the_last_marker_was_lost(int arrived, int failures)
+    public void A_marker_fails_if_more_than_a_tenth_of_the_messages_since_the_last_marker_was_lost(
+        int arrived, int failures)
     {
         Send(Many(50, "earlier "));
         Pass(T / 5);
@@ -152,7 +161,10 @@ public sealed class OrderedFrameBuilderTests : OrderedLinkWorld
     [InlineData(PendingOutcome.Superseded)]
     public void A_partly_sent_message_that_is_no_longer_needed_ends_and_the_peer_discards_its_chunks(PendingOutcome why)
     {
-        Send("state", 100 * Kilobyte, new MessageLabel { Class = MessageClass.Bulk, Lane = "log", Instance = 1, ExpiresAt = T / 10 });
+        Send(
+            "state",
+            100 * Kilobyte,
+            new MessageLabel { Class = MessageClass.Bulk, Lane = "log", Instance = 1, ExpiresAt = T / 10 });
         Arrive();
         if (why == PendingOutcome.Expired)
             StandStill(T / 10);
@@ -214,7 +226,8 @@ public sealed class OrderedFrameBuilderTests : OrderedLinkWorld
         Welcome(Process + 1);
         Exchange(T);
 
-        Assert.Equal([0, 16, 0, 16, 32], Frames.Select(frame => frame.Position!.Chunk?.Offset / Kilobyte).OfType<int>());
+        Assert.Equal(
+            [0, 16, 0, 16, 32], Frames.Select(frame => frame.Position!.Chunk?.Offset / Kilobyte).OfType<int>());
         Assert.Equal(["state"], Peer.Delivered);
     }
 
@@ -276,7 +289,9 @@ public sealed class OrderedFrameBuilderTests : OrderedLinkWorld
         Enqueue("urgent", 16 * Kilobyte, new() { Class = MessageClass.Critical });
         Send(["a", "b"], 16 * Kilobyte);
 
-        Assert.Equal([("urgent", 0), ("a", 2), ("b", 3L)], Frames.Select(frame => (Assert.Single(frame.Messages).Item, frame.Marker)));
+        Assert.Equal(
+            [("urgent", 0), ("a", 2), ("b", 3L)],
+            Frames.Select(frame => (Assert.Single(frame.Messages).Item, frame.Marker)));
         Assert.Equal(3, Link.Trickled);
     }
 

@@ -9,17 +9,24 @@ public abstract class OrderedLinkWorld : LinkWorld
 {
     protected const int Kilobyte = 1024;
 
-    protected OrderedLinkWorld(int windowMessages = 2048, int windowBytes = 128 * Kilobyte, SessionPolicy? session = null, QueuePolicy? bounds = null)
+    protected OrderedLinkWorld(
+        int windowMessages = 2048,
+        int windowBytes = 128 * Kilobyte,
+        SessionPolicy? session = null,
+        QueuePolicy? bounds = null)
         : this(new OrderedPeer(), windowMessages, windowBytes, session, bounds)
     {
     }
 
-    private OrderedLinkWorld(OrderedPeer peer, int windowMessages, int windowBytes, SessionPolicy? session, QueuePolicy? bounds)
+    private OrderedLinkWorld(
+        OrderedPeer peer, int windowMessages, int windowBytes, SessionPolicy? session, QueuePolicy? bounds)
         : base(peer, windowMessages, windowBytes, probeInterval: null, session, bounds) => Peer = peer;
 
     private protected OrderedPeer Peer { get; }
 
-    /// <summary>Opens the session, lets the peer acknowledge its first marker, and forgets the trace and the frames so far.</summary>
+    /// <summary>
+    /// Opens the session, lets the peer acknowledge its first marker, and forgets the trace and the frames so far.
+    /// </summary>
     protected void Open()
     {
         Advance();
@@ -53,7 +60,10 @@ public abstract class OrderedLinkWorld : LinkWorld
 
     /// <summary>Returns the messages that were sent in the stream of a class.</summary>
     protected IEnumerable<string> SentAs(MessageClass of) =>
-        Frames.Where(frame => frame.Position!.Class == of).SelectMany(frame => frame.Messages).Select(message => message.Item);
+        Frames.Where(frame => frame.Position!.Class == of)
+            .SelectMany(frame => frame.Messages)
+            .Select(message => message.Item);
 
-    protected static IEnumerable<string> Many(int count, string prefix = "") => Enumerable.Range(1, count).Select(i => $"{prefix}{i}");
+    protected static IEnumerable<string> Many(int count, string prefix = "") =>
+        Enumerable.Range(1, count).Select(i => $"{prefix}{i}");
 }

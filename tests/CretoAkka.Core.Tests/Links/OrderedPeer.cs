@@ -6,15 +6,16 @@ using CretoAkka.Core.Streams;
 namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>
-/// A peer of the current wire version. It drives the real <see cref="StreamReceiver"/> and <see cref="MailboxMonitor"/> step by step as the library's
-/// OrderedInbox, ChunkJoiner and TargetWatch do, so keep it in line with them. Unconfirmed deliveries never expire here, and a target that
-/// goes missing keeps its mailbox.
+/// A peer of the current wire version. It drives the real <see cref="StreamReceiver"/> and <see cref="MailboxMonitor"/>
+/// step by step as the library's OrderedInbox, ChunkJoiner and TargetWatch do, so keep it in line with them.
+/// Unconfirmed deliveries never expire here, and a target that goes missing keeps its mailbox.
 /// </summary>
 internal sealed class OrderedPeer : LinkPeer
 {
     public static readonly TimeSpan StuckTimeout = TimeSpan.FromSeconds(10);
 
-    // For each class, the message whose chunks are being joined, the bytes that have arrived, and the number of the next chunk.
+    // For each class, the message whose chunks are being joined, the bytes that have arrived, and the number of the
+    // next chunk.
     private readonly (string? Message, int Length, long Next)[] _joining = new (string?, int, long)[3];
     private SessionPolicy _policy = SessionPolicy.Default;
     private StreamReceiver _receiver = null!;
@@ -170,7 +171,8 @@ internal sealed class OrderedPeer : LinkPeer
         return true;
     }
 
-    private static DeliveryStatus Join(ref (string? Message, int Length, long Next) joining, long number, string message, Chunk chunk)
+    private static DeliveryStatus Join(
+        ref (string? Message, int Length, long Next) joining, long number, string message, Chunk chunk)
     {
         if (chunk.Offset == 0)
             joining = (message, 0, number);
@@ -182,7 +184,8 @@ internal sealed class OrderedPeer : LinkPeer
 
     private DeliveryStatus Dispatch(long number, Pending<string> message, MessageClass of, TimeSpan now)
     {
-        var (delivery, status) = (_nextDelivery++, Unreadable.Contains(message.Item) ? DeliveryStatus.Unreadable : DeliveryStatus.Delivered);
+        var (delivery, status) =
+            (_nextDelivery++, Unreadable.Contains(message.Item) ? DeliveryStatus.Unreadable : DeliveryStatus.Delivered);
         Handled?.Invoke(message.Item, status);
         if (status == DeliveryStatus.Unreadable)
             return status;

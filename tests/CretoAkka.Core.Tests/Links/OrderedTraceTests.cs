@@ -4,8 +4,9 @@ using CretoAkka.Core.Queues;
 namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>
-/// Golden traces of the scenarios that are particular to the current wire version. A frame shows its stream unless that is the normal one, and a chunk
-/// shows its offset and length. After an intended change of the rules, copy the new trace from the output of the failed test.
+/// Golden traces of the scenarios that are particular to the current wire version. A frame shows its stream unless that
+/// is the normal one, and a chunk shows its offset and length. After an intended change of the rules, copy the new
+/// trace from the output of the failed test.
 /// </summary>
 [Trait("Decision", "D29")]
 public sealed class OrderedTraceTests : OrderedLinkWorld

@@ -47,7 +47,8 @@ public sealed class PingTests : OrderedLinkWorld
     [Theory]
     [InlineData(0.1, 1.26)]
     [InlineData(0.4, 2.16)]
-    public void A_postponed_session_waits_for_a_keep_alive_interval_or_four_round_trips(double roundTrip, double nextPing)
+    public void A_postponed_session_waits_for_a_keep_alive_interval_or_four_round_trips(
+        double roundTrip, double nextPing)
     {
         Pass(0.16 * T);
         Trace();

@@ -37,7 +37,8 @@ public sealed class StallMemoryTests
     [InlineData(0.626, 15, 1)]
     [InlineData(2, 15, 1)]
     [InlineData(2, 14, 0)]
-    public void Stalls_take_more_than_1_25_and_up_to_4_timeouts_and_are_at_least_15_seconds_apart(double latency, int apart, double expected)
+    public void Stalls_take_more_than_1_25_and_up_to_4_timeouts_and_are_at_least_15_seconds_apart(
+        double latency, int apart, double expected)
     {
         Record(latency: 0.1, at: 0);
         Record(latency, at: 60);
@@ -48,7 +49,8 @@ public sealed class StallMemoryTests
     public void A_third_stall_keeps_the_timeout_doubled()
     {
         Record(latency: 0.1, at: 0);
-        Assert.Equal([0, 1, 1], Enumerable.Range(1, 3).Select(minutes => Record(latency: 1, at: minutes * 60)).ToList());
+        Assert.Equal(
+            [0, 1, 1], Enumerable.Range(1, 3).Select(minutes => Record(latency: 1, at: minutes * 60)).ToList());
     }
 
     [Fact]

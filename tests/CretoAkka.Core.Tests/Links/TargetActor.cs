@@ -2,7 +2,9 @@ using CretoAkka.Core.Streams;
 
 namespace CretoAkka.Core.Tests.Links;
 
-/// <summary>The actor to which an <see cref="OrderedPeer"/> delivers: a mailbox that a test can stop and start.</summary>
+/// <summary>
+/// The actor to which an <see cref="OrderedPeer"/> delivers: a mailbox that a test can stop and start.
+/// </summary>
 internal sealed class TargetActor
 {
     private readonly Queue<(string Message, long Delivery)> _mailbox = [];
@@ -19,7 +21,9 @@ internal sealed class TargetActor
 
     public void Tell(string message, long delivery) => _mailbox.Enqueue((message, delivery));
 
-    /// <summary>Processes the next message, and returns its delivery number. Returns null if the mailbox is empty.</summary>
+    /// <summary>
+    /// Processes the next message, and returns its delivery number. Returns null if the mailbox is empty.
+    /// </summary>
     public long? ProcessNext()
     {
         if (!_mailbox.TryDequeue(out var next))

@@ -18,7 +18,8 @@ public sealed class TimeoutTests : OrderedLinkWorld
         Flap(trips: 2);
         AdaptiveTimeout = 10 * T;
 
-        Assert.Equal([2, 1, 1], new[] { TimeoutAfter(latency: 0.5), TimeoutAfter(latency: 0.25), TimeoutAfter(latency: 0.5) });
+        Assert.Equal(
+            [2, 1, 1], new[] { TimeoutAfter(latency: 0.5), TimeoutAfter(latency: 0.25), TimeoutAfter(latency: 0.5) });
     }
 
     [Fact]

@@ -16,11 +16,14 @@ internal sealed class DeliveryModel(bool hasFewRetries)
     /// <summary>The highest instance that the application no longer needs.</summary>
     public long Watermark { get; set; } = -1;
 
-    public IEnumerable<string> Unfinished => _accepted.Where(entry => entry.Outcome is null).Select(entry => entry.Name);
+    public IEnumerable<string> Unfinished =>
+        _accepted.Where(entry => entry.Outcome is null).Select(entry => entry.Name);
 
-    public IEnumerable<string> Accepted(MessageClass of) => _accepted.Where(entry => entry.Label.Class == of).Select(entry => entry.Name);
+    public IEnumerable<string> Accepted(MessageClass of) =>
+        _accepted.Where(entry => entry.Label.Class == of).Select(entry => entry.Name);
 
-    public void Accept(string name, MessageLabel label) => _accepted.Add(_byName[name] = new(name, label, _accepted.Count));
+    public void Accept(string name, MessageLabel label) =>
+        _accepted.Add(_byName[name] = new(name, label, _accepted.Count));
 
     /// <summary>A new session may repeat the messages that the previous one had not acknowledged.</summary>
     public void BeginSession() => _session++;
@@ -31,8 +34,12 @@ internal sealed class DeliveryModel(bool hasFewRetries)
         var message = _byName[name];
         if (status != DeliveryStatus.Delivered)
         {
-            // If a target appears between two chunks, the later chunk is unreadable, because the earlier chunk was refused.
-            Check(status == DeliveryStatus.NoTarget || message.RefusedIn == _session, message, "has chunks that do not fit together");
+            // If a target appears between two chunks, the later chunk is unreadable, because the earlier chunk was
+            // refused.
+            Check(
+                status == DeliveryStatus.NoTarget || message.RefusedIn == _session,
+                message,
+                "has chunks that do not fit together");
             message.RefusedIn = _session;
             return;
         }
@@ -64,9 +71,12 @@ internal sealed class DeliveryModel(bool hasFewRetries)
     {
         foreach (var other in _accepted)
         {
-            if (other.Label.Class != message.Label.Class || other.Label.Reply != message.Label.Reply || other.Label.Key is not null)
+            if (other.Label.Class != message.Label.Class
+                || other.Label.Reply != message.Label.Reply
+                || other.Label.Key is not null)
                 continue;
-            if (other.Index < message.Index && other.Outcome is null && other.ArrivedIn != _session && other.RefusedIn != _session)
+            if (other.Index < message.Index && other.Outcome is null
+                && other.ArrivedIn != _session && other.RefusedIn != _session)
                 Check(false, message, $"arrived before {other.Name}");
             if (other.Index > message.Index && other.ArrivedIn == _session)
                 Check(false, message, $"arrived after {other.Name}");
@@ -74,7 +84,8 @@ internal sealed class DeliveryModel(bool hasFewRetries)
     }
 
     private bool IsObsolete(MessageLabel label) => (label.Lane is not null && label.Instance <= Watermark)
-        || (label.Key is not null && _accepted.Exists(other => other.Label.Key == label.Key && other.Label.Version > label.Version));
+        || (label.Key is not null
+            && _accepted.Exists(other => other.Label.Key == label.Key && other.Label.Version > label.Version));
 
     private static void Check(bool holds, Entry message, string otherwise)
     {

@@ -9,7 +9,9 @@ public enum Hardships
     /// <summary>Single frames, pings and answers are lost.</summary>
     Loss = 1,
 
-    /// <summary>Frames, pings and answers are delayed so that they overtake each other, and some arrive twice.</summary>
+    /// <summary>
+    /// Frames, pings and answers are delayed so that they overtake each other, and some arrive twice.
+    /// </summary>
     Disorder = 2,
 
     /// <summary>The connection breaks for a while, or an operator forces the circuit open.</summary>
@@ -27,7 +29,9 @@ public enum Hardships
     /// <summary>Some messages are replies, to an Ask or to an actor.</summary>
     Replies = 64,
 
-    /// <summary>Some messages expire or become obsolete, there are few retries, and the wait for a target is short.</summary>
+    /// <summary>
+    /// Some messages expire or become obsolete, there are few retries, and the wait for a target is short.
+    /// </summary>
     GivingUp = 128,
 
     /// <summary>The peer's process restarts.</summary>

@@ -7,8 +7,8 @@ using CretoAkka.Core.Tests.Links;
 namespace CretoAkka.Core.Tests.Pairs;
 
 /// <summary>
-/// A real link and a real receiver, joined by a network in memory. Time leaps from one event to the next, and a <see cref="DeliveryModel"/> checks each
-/// delivery and each outcome.
+/// A real link and a real receiver, joined by a network in memory. Time leaps from one event to the next, and a
+/// <see cref="DeliveryModel"/> checks each delivery and each outcome.
 /// </summary>
 internal sealed class LinkPair : OrderedLinkWorld
 {
@@ -22,7 +22,11 @@ internal sealed class LinkPair : OrderedLinkWorld
     private bool _hasSession;
 
     public LinkPair(SessionPolicy session, int maxRetries, Random random)
-        : base(session.WindowMessages, session.WindowBytes, session, new(10_000, 1L << 30, TimeSpan.FromHours(1), maxRetries))
+        : base(
+            session.WindowMessages,
+            session.WindowBytes,
+            session,
+            new(10_000, 1L << 30, TimeSpan.FromHours(1), maxRetries))
     {
         (_random, Model) = (random, new(hasFewRetries: maxRetries < int.MaxValue));
         Peer.DelaysAcks = session.DelaysAcks;
@@ -45,7 +49,10 @@ internal sealed class LinkPair : OrderedLinkWorld
 
     /// <summary>How many sequence numbers were sent more than once in a session.</summary>
     public int Retransmissions => Sent.Count()
-        - Frames.SelectMany(frame => frame.Messages.Select(message => (frame.Nonce, frame.Position!.Class, message.Number))).Distinct().Count();
+        - Frames
+            .SelectMany(frame => frame.Messages.Select(message => (frame.Nonce, frame.Position!.Class, message.Number)))
+            .Distinct()
+            .Count();
 
     /// <summary>Whether the circuit is closed, and neither side holds anything.</summary>
     public bool IsAtRest => Ledger.Pending == 0 && Link.HasRoomForAll && !Peer.IsJoining;
@@ -61,7 +68,8 @@ internal sealed class LinkPair : OrderedLinkWorld
         Enqueue(message, bytes, label);
     }
 
-    public void Obsolete(string lane, long instance) => AdvanceWatermark(lane, Model.Watermark = Math.Max(Model.Watermark, instance));
+    public void Obsolete(string lane, long instance) =>
+        AdvanceWatermark(lane, Model.Watermark = Math.Max(Model.Watermark, instance));
 
     public void Connect(bool isUp)
     {
@@ -103,7 +111,8 @@ internal sealed class LinkPair : OrderedLinkWorld
     {
         base.OnEnded(message, outcome);
         Model.End(message, outcome, Now);
-        if (outcome == PendingOutcome.Delivered && Peer.NeedsConfirmation && Peer.Messages[message] is { Class: not MessageClass.Bulk, Reply: ReplyKind.None })
+        if (outcome == PendingOutcome.Delivered && Peer.NeedsConfirmation
+            && Peer.Messages[message] is { Class: not MessageClass.Bulk, Reply: ReplyKind.None })
             Assert.True(Peer.Target.Processed.Contains(message), $"{message} ended before the target had processed it");
     }
 
@@ -125,7 +134,8 @@ internal sealed class LinkPair : OrderedLinkWorld
             Carry(() => OnHello(nonce, ping));
         foreach (var frame in InTransit)
         {
-            var bytes = frame.Position!.Chunk?.Length ?? frame.Messages.Sum(message => Peer.Messages[message.Item].Bytes);
+            var bytes = frame.Position!.Chunk?.Length
+                ?? frame.Messages.Sum(message => Peer.Messages[message.Item].Bytes);
             Assert.True(bytes <= Policy.ChunkMaxBytes, "a frame is too large for the transport");
             Carry(() => OnFrame(frame));
         }
@@ -175,6 +185,8 @@ internal sealed class LinkPair : OrderedLinkWorld
     private void OnAck(in Acknowledgement acknowledgement)
     {
         if (Link.IsEstablished)
-            Assert.True(Link.Take(acknowledgement, isProven: false, Now) != AckVerdict.Malformed, "the link takes an honest peer for a liar");
+            Assert.True(
+                Link.Take(acknowledgement, isProven: false, Now) != AckVerdict.Malformed,
+                "the link takes an honest peer for a liar");
     }
 }

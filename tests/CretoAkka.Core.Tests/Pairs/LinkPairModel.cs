@@ -2,7 +2,9 @@ using CretoAkka.Core.Queues;
 
 namespace CretoAkka.Core.Tests.Pairs;
 
-/// <summary>Both ends of the current wire version under random traffic and faults, checked against <see cref="DeliveryModel"/>.</summary>
+/// <summary>
+/// Both ends of the current wire version under random traffic and faults, checked against <see cref="DeliveryModel"/>.
+/// </summary>
 [Trait("Decision", "D29")]
 public sealed class LinkPairModel
 {
@@ -13,12 +15,14 @@ public sealed class LinkPairModel
     [Theory]
     [InlineData(Hardships.None)]
     [InlineData(Hardships.Confirmations | Hardships.Replies)]
-    public void A_healthy_pair_delivers_each_class_in_order_without_a_failure_or_a_retransmission(Hardships hardships) => ForEachSeed(hardships, pair =>
-    {
-        AssertEverythingArrivedOnceInOrder(pair);
-        Assert.Equal(0, pair.Retransmissions);
-        Assert.DoesNotMatch("loss|lost|silence|late|the circuit is", pair.ReadTrace());
-    });
+    public void A_healthy_pair_delivers_each_class_in_order_without_a_failure_or_a_retransmission(
+        Hardships hardships) =>
+        ForEachSeed(hardships, pair =>
+        {
+            AssertEverythingArrivedOnceInOrder(pair);
+            Assert.Equal(0, pair.Retransmissions);
+            Assert.DoesNotMatch("loss|lost|silence|late|the circuit is", pair.ReadTrace());
+        });
 
     [Theory]
     [InlineData(Network)]
@@ -40,7 +44,11 @@ public sealed class LinkPairModel
     [Fact]
     public void The_scenarios_reach_each_kind_of_trouble()
     {
-        List<string> unseen = ["Expired", "Superseded", "Exhausted", "had no target", "NoTarget", "NoRoom", "another process", "bulk lost", "HalfOpen"];
+        List<string> unseen =
+        [
+            "Expired", "Superseded", "Exhausted", "had no target", "NoTarget", "NoRoom",
+            "another process", "bulk lost", "HalfOpen"
+        ];
         for (var seed = 1; seed <= Seeds && unseen.Count > 0; seed++)
         {
             var trace = new PairScenario(Hardships.All, seed).Run().ReadTrace();
@@ -52,7 +60,9 @@ public sealed class LinkPairModel
     private static void AssertEverythingArrivedOnceInOrder(LinkPair pair)
     {
         foreach (var of in Enum.GetValues<MessageClass>())
-            Assert.Equal(pair.Model.Accepted(of), pair.Receiver.Delivered.Where(message => pair.Receiver.Messages[message].Class == of));
+            Assert.Equal(
+                pair.Model.Accepted(of),
+                pair.Receiver.Delivered.Where(message => pair.Receiver.Messages[message].Class == of));
     }
 
     private static void ForEachSeed(Hardships hardships, Action<LinkPair> check)

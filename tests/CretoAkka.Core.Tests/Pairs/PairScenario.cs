@@ -3,7 +3,9 @@ using CretoAkka.Core.Sessions;
 
 namespace CretoAkka.Core.Tests.Pairs;
 
-/// <summary>The settings, the traffic and the faults of one run of a <see cref="LinkPair"/>, all decided by one seed.</summary>
+/// <summary>
+/// The settings, the traffic and the faults of one run of a <see cref="LinkPair"/>, all decided by one seed.
+/// </summary>
 internal sealed class PairScenario(Hardships hardships, int seed)
 {
     private const int Bursts = 30;
@@ -26,7 +28,8 @@ internal sealed class PairScenario(Hardships hardships, int seed)
     /// <summary>Runs the scenario. Then ends all faults, and runs on until the pair is at rest.</summary>
     public LinkPair Run()
     {
-        var policy = Policies[seed % Policies.Length] with { DelaysAcks = seed % 4 != 0 }; // A quarter of the runs use wire version 4.
+        // A quarter of the runs use wire version 4.
+        var policy = Policies[seed % Policies.Length] with { DelaysAcks = seed % 4 != 0 };
         var pair = new LinkPair(policy, Has(Hardships.GivingUp) && OneIn(2) ? 1 : int.MaxValue, _random)
         {
             Latency = TimeSpan.FromMilliseconds(_random.Next(1, 80)),
@@ -58,7 +61,8 @@ internal sealed class PairScenario(Hardships hardships, int seed)
 
         void Sometimes(Hardships kind, Action<bool> turn)
         {
-            TimeSpan[] times = [.. Enumerable.Range(0, Has(kind) ? 2 * _random.Next(3) : 0).Select(_ => AnyTime()).Order()];
+            TimeSpan[] times =
+                [.. Enumerable.Range(0, Has(kind) ? 2 * _random.Next(3) : 0).Select(_ => AnyTime()).Order()];
             foreach (var (index, time) in times.Index())
                 pair.At(time, () => turn(index % 2 == 0));
         }

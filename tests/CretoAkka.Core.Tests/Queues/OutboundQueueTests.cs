@@ -54,7 +54,8 @@ public class OutboundQueueTests : OutboundQueueFixture
             Add(vote, new MessageLabel { Key = vote });
         Add("a");
         Assert.Equal([("a", PendingOutcome.Overflowed)], Told(Add("b").Ended));
-        Assert.Equal([("b", PendingOutcome.Overflowed)], Told(Add("vote-4", new MessageLabel { Key = "vote-4" }).Ended));
+        Assert.Equal(
+            [("b", PendingOutcome.Overflowed)], Told(Add("vote-4", new MessageLabel { Key = "vote-4" }).Ended));
         Assert.Equal([("c", PendingOutcome.Overflowed)], Told(Add("c").Ended));
         Assert.Equal([.. votes, "vote-4"], TakeAll());
     }

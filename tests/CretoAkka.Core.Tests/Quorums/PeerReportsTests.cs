@@ -103,7 +103,8 @@ public class PeerReportsTests
         var reports = _none.Take("n2", ["n1"], Until, Now).Next.Take("n3", ["n1"], Seconds(9), Now).Next;
 
         Assert.Equal(["n1"], reports.Take("n2", ["n1"], Seconds(9), Until).Failing);
-        Assert.False(reports.Take("n2", [], Seconds(9), Until).Next.Take("n3", [], Seconds(9), Until).Next.IsBack("n1", Until));
+        Assert.False(
+            reports.Take("n2", [], Seconds(9), Until).Next.Take("n3", [], Seconds(9), Until).Next.IsBack("n1", Until));
     }
 
     [Fact]

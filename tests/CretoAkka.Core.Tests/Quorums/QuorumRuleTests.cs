@@ -64,7 +64,8 @@ public class QuorumRuleTests
     {
         var weights = new Dictionary<string, long> { ["a"] = 1, ["b"] = 0 };
 
-        var empty = Assert.Throws<ArgumentException>(() => new Membership(1, "c", new Dictionary<string, long>(), FaultModel.Crash));
+        var empty = Assert.Throws<ArgumentException>(
+            () => new Membership(1, "c", new Dictionary<string, long>(), FaultModel.Crash));
         var weightless = Assert.Throws<ArgumentException>(() => new Membership(1, "a", weights, FaultModel.Crash));
 
         Assert.Contains("at least one member", empty.Message, StringComparison.Ordinal);

@@ -31,7 +31,8 @@ public class TurnTests
     }
 
     [Fact]
-    public void The_member_whose_name_follows_that_of_the_peer_goes_first() => Assert.Equal(50, Turn(4, "n2", "n1"), 0.05);
+    public void The_member_whose_name_follows_that_of_the_peer_goes_first() =>
+        Assert.Equal(50, Turn(4, "n2", "n1"), 0.05);
 
     [Fact]
     public void A_non_member_is_pinged_at_once() => Assert.Equal(0, Turn(4, "n0", "x"));

@@ -69,7 +69,9 @@ public sealed class InboundStreamTests
     {
         Receive(NoTarget, NoTarget, NoTarget, Unreadable, Delivered, Unreadable);
 
-        Assert.Equal([new(1, 3, NoTarget), new(4, 4, Unreadable), new StatusRange(6, 6, Unreadable)], _stream.Report().Exceptions.ToList());
+        Assert.Equal(
+            [new(1, 3, NoTarget), new(4, 4, Unreadable), new StatusRange(6, 6, Unreadable)],
+            _stream.Report().Exceptions.ToList());
     }
 
     [Fact]
@@ -96,12 +98,15 @@ public sealed class InboundStreamTests
     [InlineData(256, 257)]
     [InlineData(257, 259)]
     [InlineData(1000, 1745)]
-    public void A_report_with_too_many_ranges_keeps_the_oldest_and_the_newest_and_calls_those_between_them_open(int ranges, long middleEnds)
+    public void A_report_with_too_many_ranges_keeps_the_oldest_and_the_newest_and_calls_those_between_them_open(
+        int ranges, long middleEnds)
     {
         Receive([.. Enumerable.Range(0, 2 * ranges).Select(i => i % 2 == 0 ? NoTarget : Delivered)]);
         var report = _stream.Report();
 
-        Assert.Equal((2 * ranges, StreamReport.MaxRanges, true), (report.Through, report.Exceptions.Length, report.IsWellFormed));
+        Assert.Equal(
+            (2 * ranges, StreamReport.MaxRanges, true),
+            (report.Through, report.Exceptions.Length, report.IsWellFormed));
         Assert.Equal(new(257, middleEnds, ranges > StreamReport.MaxRanges ? Open : NoTarget), report.Exceptions[128]);
         Assert.Equal((2 * ranges) - 1, report.Exceptions[^1].First);
     }

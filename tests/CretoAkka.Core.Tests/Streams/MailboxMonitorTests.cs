@@ -4,11 +4,14 @@ using static CretoAkka.Core.Sessions.MailboxState;
 
 namespace CretoAkka.Core.Tests.Streams;
 
-/// <summary>A window of 1000 bytes or 100 messages, and a target that is stuck after 8 seconds. Times are in milliseconds.</summary>
+/// <summary>
+/// A window of 1000 bytes or 100 messages, and a target that is stuck after 8 seconds. Times are in milliseconds.
+/// </summary>
 [Trait("Decision", "D28")]
 public sealed class MailboxMonitorTests
 {
-    private readonly MailboxMonitor _monitor = new(SessionPolicy.Default with { WindowBytes = 1000, WindowMessages = 100 }, TimeSpan.FromSeconds(8));
+    private readonly MailboxMonitor _monitor =
+        new(SessionPolicy.Default with { WindowBytes = 1000, WindowMessages = 100 }, TimeSpan.FromSeconds(8));
     private int _taken;
     private int _waiting;
 
@@ -120,7 +123,9 @@ public sealed class MailboxMonitorTests
     {
         Add(1, 10, at: 0);
 
-        Assert.Equal([Normal, Normal, Normal, Stuck], Enumerable.Range(1, 4).Select(minutes => Read(at: minutes * 60_000)).ToList());
+        Assert.Equal(
+            [Normal, Normal, Normal, Stuck],
+            Enumerable.Range(1, 4).Select(minutes => Read(at: minutes * 60_000)).ToList());
     }
 
     [Fact]

@@ -41,8 +41,16 @@ public sealed class OutboundStreamTests
     {
         Send(5);
 
-        Assert.Equal((4, 40), Report(5, through: 4, exceptions: [new(1, 1, DeliveryStatus.NoTarget), new(3, 3, DeliveryStatus.TooLarge)]));
-        Assert.Equal([(1, DeliveryStatus.NoTarget), (2, DeliveryStatus.Delivered), (3, DeliveryStatus.TooLarge), (4, DeliveryStatus.Delivered)], _settled);
+        Assert.Equal(
+            (4, 40),
+            Report(
+                5, through: 4, exceptions: [new(1, 1, DeliveryStatus.NoTarget), new(3, 3, DeliveryStatus.TooLarge)]));
+        Assert.Equal(
+            [
+                (1, DeliveryStatus.NoTarget), (2, DeliveryStatus.Delivered),
+                (3, DeliveryStatus.TooLarge), (4, DeliveryStatus.Delivered)
+            ],
+            _settled);
         Assert.Equal((1, 10, 5), (_stream.SegmentsInFlight, _stream.BytesInFlight, _stream.Lowest));
     }
 
@@ -93,7 +101,8 @@ public sealed class OutboundStreamTests
         Report(1);
 
         Assert.Equal(isLost, _stream.RewindIfMissing(marker));
-        Assert.Equal(isLost ? (true, 1, 0) : (false, 3, 2), (_stream.IsRewound, _stream.After, _stream.SegmentsInFlight));
+        Assert.Equal(
+            isLost ? (true, 1, 0) : (false, 3, 2), (_stream.IsRewound, _stream.After, _stream.SegmentsInFlight));
     }
 
     [Fact]
@@ -193,7 +202,8 @@ public sealed class OutboundStreamTests
     [Theory]
     [InlineData(true, new[] { 3, 2 })]
     [InlineData(false, new int[0])]
-    public void Messages_that_were_sent_can_be_withdrawn_only_if_the_receiver_has_deferred_them_for_a_missing_target(bool isDeferred, int[] expected)
+    public void Messages_that_were_sent_can_be_withdrawn_only_if_the_receiver_has_deferred_them_for_a_missing_target(
+        bool isDeferred, int[] expected)
     {
         Send(3);
         Report(1, through: 0, deferral: isDeferred ? Deferral.NoTarget : Deferral.None);
@@ -232,7 +242,9 @@ public sealed class OutboundStreamTests
     {
         var reply = SendChunks(Message(20, new() { Class = MessageClass.Bulk, Reply = ReplyKind.ToActor }), 1);
         Report(1);
-        Assert.Equal((true, false), (_stream.CarriesReplyToActor(MessageClass.Bulk), _stream.CarriesReplyToActor(MessageClass.Normal)));
+        Assert.Equal(
+            (true, false),
+            (_stream.CarriesReplyToActor(MessageClass.Bulk), _stream.CarriesReplyToActor(MessageClass.Normal)));
         SendChunks(reply, 1);
         Assert.True(_stream.CarriesReplyToActor(MessageClass.Bulk));
         Report(2, through: 1);
@@ -279,7 +291,8 @@ public sealed class OutboundStreamTests
     [InlineData(3, 10, 0, 0)]
     [InlineData(12_290, 10, 2, 0)]
     [InlineData(2, (8 << 20) + 5, 0, 10)]
-    public void Overtaken_messages_take_room_in_the_window_only_beyond_12288_messages_or_16_MiB(int count, int bytes, int segments, long bytesInFlight)
+    public void Overtaken_messages_take_room_in_the_window_only_beyond_12288_messages_or_16_MiB(
+        int count, int bytes, int segments, long bytesInFlight)
     {
         for (var i = 0; i < count; i++)
         {
@@ -296,7 +309,8 @@ public sealed class OutboundStreamTests
 
     [Fact]
     public void The_bulk_stream_starts_with_the_smaller_window() =>
-        Assert.Equal(StreamWindow.MinBulkBytes, new OutboundStream<int>(MessageClass.Bulk).Window.Bytes(SessionPolicy.Default));
+        Assert.Equal(
+            StreamWindow.MinBulkBytes, new OutboundStream<int>(MessageClass.Bulk).Window.Bytes(SessionPolicy.Default));
 
     [Fact]
     public void The_only_segment_can_be_rewound_and_then_withdrawn()
@@ -366,7 +380,8 @@ public sealed class OutboundStreamTests
     [InlineData(0, 30)]
     [InlineData(120, 10)]
     [InlineData(1000, 0)]
-    public void The_bytes_of_overtaken_messages_first_take_the_room_by_which_the_window_may_grow(int maxBytes, int bytes)
+    public void The_bytes_of_overtaken_messages_first_take_the_room_by_which_the_window_may_grow(
+        int maxBytes, int bytes)
     {
         _policy = Policy with { WindowMaxBytes = maxBytes };
 
@@ -387,7 +402,8 @@ public sealed class OutboundStreamTests
     private Pending<int> Message(int bytes, MessageLabel label = default) =>
         new(++_messages, bytes, _messages, TimeSpan.Zero, label) { State = PendingState.InFlight };
 
-    private List<Pending<int>> Send(int count, long marker = 1) => [.. Enumerable.Range(0, count).Select(_ => SendChunks(Message(10), 1, marker))];
+    private List<Pending<int>> Send(int count, long marker = 1) =>
+        [.. Enumerable.Range(0, count).Select(_ => SendChunks(Message(10), 1, marker))];
 
     private Pending<int> SendChunks(Pending<int> message, int chunks, long marker = 1)
     {
@@ -399,7 +415,8 @@ public sealed class OutboundStreamTests
         return message;
     }
 
-    private (int Segments, long Bytes) Report(long received, long? through = null, Deferral deferral = Deferral.None, StatusRange[]? exceptions = null) =>
+    private (int Segments, long Bytes) Report(
+        long received, long? through = null, Deferral deferral = Deferral.None, StatusRange[]? exceptions = null) =>
         _stream.OnReport(
             new(MessageClass.Normal, received, through ?? received, deferral, [.. exceptions ?? []]),
             (segment, status) => _settled.Add((segment.Message.Item, status)),

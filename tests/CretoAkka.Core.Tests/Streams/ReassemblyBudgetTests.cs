@@ -25,7 +25,8 @@ public sealed class ReassemblyBudgetTests
     [InlineData(1, false, false, false)]
     [InlineData(2, true, false, false)]
     [InlineData(2, false, true, false)]
-    public void A_displaced_session_that_stays_silent_gives_its_memory_to_a_new_message(int seconds, bool goesOn, bool isRestart, bool getsRoom)
+    public void A_displaced_session_that_stays_silent_gives_its_memory_to_a_new_message(
+        int seconds, bool goesOn, bool isRestart, bool getsRoom)
     {
         var holder = _budget.TryBegin("a", 4 * MiB, default)!;
         _budget.OnDisplaced(holder);
@@ -89,7 +90,8 @@ public sealed class ReassemblyBudgetTests
     [InlineData(1 << 20, 240, true)]
     [InlineData(1 << 20, 241, false)]
     [InlineData(1000, 41, false)]
-    public void A_message_keeps_its_memory_for_eight_timeouts_if_it_grows_by_a_MiB_in_each(int bytes, int seconds, bool keeps)
+    public void A_message_keeps_its_memory_for_eight_timeouts_if_it_grows_by_a_MiB_in_each(
+        int bytes, int seconds, bool keeps)
     {
         var budget = new ReassemblyBudget(20 << 20, TimeSpan.FromSeconds(30));
         var (message, waiting) = (budget.TryBegin("first", 16 << 20, TimeSpan.Zero)!, new object());
@@ -108,7 +110,8 @@ public sealed class ReassemblyBudgetTests
     [Theory]
     [InlineData(false, 5)]
     [InlineData(true, 20)]
-    public void A_message_that_starts_again_gives_a_slow_one_four_timeouts_and_a_silent_one_only_one(bool isGrowing, int seconds)
+    public void A_message_that_starts_again_gives_a_slow_one_four_timeouts_and_a_silent_one_only_one(
+        bool isGrowing, int seconds)
     {
         var (holder, now) = (_budget.TryBegin("a", 4 * MiB, default)!, TimeSpan.Zero);
 

@@ -20,7 +20,8 @@ public sealed class RoundTripMeterTests
         _meter.MeasureWith(3);
         _meter.MeasureWith(4);
 
-        Assert.Equal([80, 200, 200], new[] { Settle(2, latency: 150), Settle(3, latency: 200), Settle(4, latency: 300) });
+        Assert.Equal(
+            [80, 200, 200], new[] { Settle(2, latency: 150), Settle(3, latency: 200), Settle(4, latency: 300) });
     }
 
     [Fact]
@@ -46,7 +47,8 @@ public sealed class RoundTripMeterTests
     [Theory]
     [InlineData(10, 1000, 1000)]
     [InlineData(500, 10_000, 2000)]
-    public void A_drain_begins_after_20_round_trips_and_may_last_for_4_but_both_take_at_least_a_second(int latency, int after, int lasts)
+    public void A_drain_begins_after_20_round_trips_and_may_last_for_4_but_both_take_at_least_a_second(
+        int latency, int after, int lasts)
     {
         Settle(1, latency, at: 7000);
 

@@ -23,7 +23,9 @@ public sealed class StreamReceiverTests
         var ack = _receiver.CreateAck(default);
 
         Assert.Equal((7UL, 9, 0), (ack.Nonce, ack.Incarnation, ack.Highest));
-        Assert.Equal([(MessageClass.Critical, 1), (MessageClass.Bulk, 2L)], ack.Streams.Select(report => (report.Class, report.Through)));
+        Assert.Equal(
+            [(MessageClass.Critical, 1), (MessageClass.Bulk, 2L)],
+            ack.Streams.Select(report => (report.Class, report.Through)));
     }
 
     [Fact]
@@ -37,7 +39,8 @@ public sealed class StreamReceiverTests
     [Theory]
     [InlineData(32, 1)]
     [InlineData(2, 16 * 1024)]
-    public void An_acknowledgement_is_delayed_until_32_messages_or_a_quarter_of_the_window_have_arrived(int messages, int bytes)
+    public void An_acknowledgement_is_delayed_until_32_messages_or_a_quarter_of_the_window_have_arrived(
+        int messages, int bytes)
     {
         for (var round = 0; round < 2; round++)
         {
@@ -128,7 +131,8 @@ public sealed class StreamReceiverTests
     [InlineData(10_000, 20_000)]
     public void A_stream_keeps_track_of_16384_messages_or_two_windows_if_that_is_more(int windowMessages, int limit)
     {
-        var receiver = new StreamReceiver(SessionPolicy.Default with { WindowMessages = windowMessages }, nonce: 7, incarnation: 9);
+        var receiver = new StreamReceiver(
+            SessionPolicy.Default with { WindowMessages = windowMessages }, nonce: 7, incarnation: 9);
         for (var number = 1; number < limit; number++)
             receiver.Open(new(number, MessageClass.Normal, number, Bytes: 1, Now));
         Assert.True(receiver.HasRoom(MessageClass.Normal));
@@ -183,7 +187,9 @@ public sealed class StreamReceiverTests
         Deliver(3, MessageClass.Normal);
         _receiver.Confirm(2, Now);
 
-        Assert.Equal([(1, 0), (1L, 1)], _receiver.CreateAck(default).Streams.Select(report => (report.Through, report.Exceptions.Length)));
+        Assert.Equal(
+            [(1, 0), (1L, 1)],
+            _receiver.CreateAck(default).Streams.Select(report => (report.Through, report.Exceptions.Length)));
     }
 
     [Fact]
@@ -195,10 +201,12 @@ public sealed class StreamReceiverTests
             _receiver.OnMarker(number, Now);
         }
 
-        Assert.Equal([1, 63, 300], new[] { MarkerAfterConfirming(1), MarkerAfterConfirming(299), MarkerAfterConfirming(300) });
+        Assert.Equal(
+            [1, 63, 300], new[] { MarkerAfterConfirming(1), MarkerAfterConfirming(299), MarkerAfterConfirming(300) });
     }
 
-    private void UseVersion5() => _receiver.OnFrame(new(MessageClass.Normal, 0, new(1, 1, 1)) { Ack = AckRequest.Immediate });
+    private void UseVersion5() =>
+        _receiver.OnFrame(new(MessageClass.Normal, 0, new(1, 1, 1)) { Ack = AckRequest.Immediate });
 
     private void Arrive(int weight) => _receiver.OnFrame(new(MessageClass.Normal, 0, new(1, 1, 1)) { Weight = weight });
 

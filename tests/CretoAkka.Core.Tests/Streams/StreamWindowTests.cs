@@ -9,14 +9,16 @@ public sealed class StreamWindowTests
 {
     private const int KiB = 1024;
 
-    private SessionPolicy _policy = SessionPolicy.Default with { WindowMaxBytes = 16 * KiB * KiB, WindowMessagesGrow = true };
+    private SessionPolicy _policy =
+        SessionPolicy.Default with { WindowMaxBytes = 16 * KiB * KiB, WindowMessagesGrow = true };
     private StreamWindow _window = new(isBulk: false);
 
     [Theory]
     [InlineData(false, 128, 128)]
     [InlineData(true, 128, 16)]
     [InlineData(true, 4, 4)]
-    public void A_window_starts_at_the_configured_size_and_a_bulk_window_at_no_more_than_16_KiB(bool isBulk, int configured, int expected) =>
+    public void A_window_starts_at_the_configured_size_and_a_bulk_window_at_no_more_than_16_KiB(
+        bool isBulk, int configured, int expected) =>
         Assert.Equal(expected * KiB, new StreamWindow(isBulk).Bytes(_policy with { WindowBytes = configured * KiB }));
 
     [Fact]
@@ -45,7 +47,8 @@ public sealed class StreamWindowTests
     [InlineData(false, 2000, 768)]
     [InlineData(false, 8000, 1000)]
     [InlineData(true, 500, 100)]
-    public void A_short_link_gets_what_it_carries_in_100_ms_up_to_768_KiB_and_bulk_messages_a_fifth(bool isBulk, int acknowledged, int expected)
+    public void A_short_link_gets_what_it_carries_in_100_ms_up_to_768_KiB_and_bulk_messages_a_fifth(
+        bool isBulk, int acknowledged, int expected)
     {
         _window = new(isBulk);
         Ack(acknowledged / 2, roundTrip: 6.25, at: 1000);
@@ -85,7 +88,8 @@ public sealed class StreamWindowTests
     }
 
     [Fact]
-    public void A_small_bulk_window_keeps_the_configured_limit_in_messages() => Assert.Equal(2048, new StreamWindow(isBulk: true).Messages(_policy));
+    public void A_small_bulk_window_keeps_the_configured_limit_in_messages() =>
+        Assert.Equal(2048, new StreamWindow(isBulk: true).Messages(_policy));
 
     [Theory]
     [InlineData(true, 3 * 128)]
@@ -99,7 +103,8 @@ public sealed class StreamWindowTests
 
     private double Ack(int size, double roundTrip, int at, int messages = 0)
     {
-        _window.OnAck(messages, size * KiB, _policy, TimeSpan.FromMilliseconds(roundTrip), TimeSpan.FromMilliseconds(at));
+        _window.OnAck(
+            messages, size * KiB, _policy, TimeSpan.FromMilliseconds(roundTrip), TimeSpan.FromMilliseconds(at));
         return (double)_window.Bytes(_policy) / KiB;
     }
 }

@@ -133,7 +133,8 @@ public sealed class UnconfirmedDeliveryTests
     public void A_confirmation_for_another_sender_counts_throughout_a_long_delivery_timeout()
     {
         var (timeout, progress) = (TimeSpan.FromMinutes(5), new DeliveryProgress());
-        var receiver = new StreamReceiver(SessionPolicy.Default with { DeliveryTimeout = timeout }, nonce: 7, incarnation: 9, progress);
+        var receiver = new StreamReceiver(
+            SessionPolicy.Default with { DeliveryTimeout = timeout }, nonce: 7, incarnation: 9, progress);
         receiver[MessageClass.Normal].Accept(1);
         receiver.Open(new(Delivery: 2, MessageClass.Normal, Number: 1, Bytes: 10, TimeSpan.Zero));
 
@@ -147,7 +148,8 @@ public sealed class UnconfirmedDeliveryTests
         for (var i = 0; i < count; i++)
         {
             Stream.Accept(Stream.Received + 1);
-            _receiver.Open(new(Stream.Received, MessageClass.Normal, Stream.Received, Bytes: 10, TimeSpan.FromSeconds(at)));
+            _receiver.Open(
+                new(Stream.Received, MessageClass.Normal, Stream.Received, Bytes: 10, TimeSpan.FromSeconds(at)));
         }
     }
 
