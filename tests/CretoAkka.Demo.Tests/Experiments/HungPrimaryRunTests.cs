@@ -4,7 +4,7 @@ using CretoAkka.Experiments.Measures;
 namespace CretoAkka.Experiments.Tests;
 
 /// <summary>
-/// A primary that hangs from 10 s to 20 s, and the next one that is slow from 30 s to 40 s. Sixty writes are sent each
+/// The primary hangs from 10 s to 20 s, and the next primary is slow from 30 s to 40 s. Sixty writes are sent each
 /// second.
 /// </summary>
 [Trait("Decision", "D23")]

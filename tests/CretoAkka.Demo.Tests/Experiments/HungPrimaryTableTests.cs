@@ -3,7 +3,7 @@ using CretoAkka.Experiments.Measures;
 
 namespace CretoAkka.Experiments.Tests;
 
-/// <summary>Timers of 1, 5 and 10 s, and circuits that notice after 1 s.</summary>
+/// <summary>View timeouts of 1, 5 and 10 s, with circuits that detect the hang after 1 s.</summary>
 [Trait("Decision", "D23")]
 public sealed class HungPrimaryTableTests
 {

@@ -3,7 +3,7 @@ using CretoAkka.Experiments.Runs;
 
 namespace CretoAkka.Experiments.Tests;
 
-/// <summary>Three ways as an experiment should find them.</summary>
+/// <summary>Measurements that an experiment should produce for its three variants.</summary>
 internal static class Measured
 {
     public static readonly FaultMeasures Creto = new()

@@ -16,7 +16,7 @@ public sealed class MeasuresTests
             Sent(12, at: 19.9), // Late, but before the end.
             Sent(12, at: 20), // Stale.
             Sent(18.9, at: 30), // Stale.
-            Sent(19, at: 20), // Just not.
+            Sent(19, at: 20), // On the boundary, so not stale.
             Sent(25, at: 25),
         ];
 

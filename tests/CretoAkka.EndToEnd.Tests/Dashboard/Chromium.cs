@@ -2,8 +2,8 @@ using Microsoft.Playwright;
 
 namespace CretoAkka.EndToEnd.Tests.Dashboard;
 
-/// <summary>A test that needs a browser, which Debian's package <c>chromium-headless-shell</c> brings.</summary>
-/// <remarks>Skipped, with the reason, where it is absent; not where CI=true, which promises that it is there.</remarks>
+/// <summary>A test that needs a browser (Debian package <c>chromium-headless-shell</c>).</summary>
+/// <remarks>Skipped if Chromium is missing, unless CI=true.</remarks>
 internal sealed class ChromiumFactAttribute : FactAttribute
 {
     public ChromiumFactAttribute()
@@ -13,17 +13,17 @@ internal sealed class ChromiumFactAttribute : FactAttribute
     }
 }
 
-/// <summary>Tests with a browser, one after the other, and nothing beside them: they measure time.</summary>
+/// <summary>Browser tests depend on timing, so no other test runs in parallel.</summary>
 [CollectionDefinition("browser", DisableParallelization = true)]
 public sealed class BrowserCollection : ICollectionFixture<Chromium>;
 
-/// <summary>A browser without a window.</summary>
+/// <summary>A headless browser.</summary>
 public sealed class Chromium : IAsyncLifetime
 {
     private IPlaywright? _playwright;
     private IBrowser? _browser;
 
-    // The full browser also renders its own toolbars for each window, even where nobody sees them.
+    // Prefer the headless shell: the full browser renders toolbars for each window, even when headless.
     internal static string? Path { get; } = Find("chromium-headless-shell") ?? Find("chromium") ?? Find("chromium.exe");
 
     private static string? Find(string program) => (Environment.GetEnvironmentVariable("PATH") ?? "")
@@ -50,7 +50,7 @@ public sealed class Chromium : IAsyncLifetime
         _playwright?.Dispose();
     }
 
-    /// <summary>A window of its own: what one test's page keeps, no other sees.</summary>
+    /// <summary>Creates an isolated browser context, so that tests share no state.</summary>
     internal Task<IBrowserContext> WindowAsync(BrowserNewContextOptions? options = null)
     {
         var browser = _browser ?? throw new FileNotFoundException("chromium is not on PATH.");

@@ -4,16 +4,16 @@ using static Microsoft.Playwright.Assertions;
 
 namespace CretoAkka.EndToEnd.Tests.Dashboard;
 
-/// <summary>Opens pages of circuits.</summary>
+/// <summary>Opens dashboard pages.</summary>
 internal static class CircuitPages
 {
-    /// <summary>Opens one, and listens to what goes wrong in it.</summary>
+    /// <summary>Opens a page, and records its errors.</summary>
     public static async Task<CircuitPage> OpenAsync(
         this Chromium chromium, Uri url, BrowserNewContextOptions? options = null) =>
         await CircuitPage.OpenAsync(await chromium.WindowAsync(options), url);
 }
 
-/// <summary>An open page, as its reader sees it.</summary>
+/// <summary>An open dashboard page, as a user sees it.</summary>
 internal sealed class CircuitPage : IAsyncDisposable
 {
     private const string Folder = "CRETO_SCREENSHOTS";
@@ -32,19 +32,19 @@ internal sealed class CircuitPage : IAsyncDisposable
 
     public IPage Page { get; }
 
-    /// <summary>The complaints in the page's console.</summary>
+    /// <summary>The errors in the page's console.</summary>
     public IReadOnlyCollection<string> Errors => _errors;
 
-    /// <summary>The addresses that the page asked for anything.</summary>
+    /// <summary>The URLs that the page has requested.</summary>
     public IReadOnlyCollection<string> Requests => _requests;
 
-    /// <summary>The first line.</summary>
+    /// <summary>The quorum summary at the top of the page.</summary>
     public ILocator Quorum => Page.Locator("#quorum .sentence");
 
     public static async Task<CircuitPage> OpenAsync(IBrowserContext context, Uri url)
     {
         var page = new CircuitPage(context, await context.NewPageAsync());
-        // The stream never ends, so that the network is never idle.
+        // The event stream never ends, so do not wait for the network to be idle.
         await page.Page.GotoAsync(url.ToString(), new() { WaitUntil = WaitUntilState.DOMContentLoaded });
         return page;
     }
@@ -53,18 +53,18 @@ internal sealed class CircuitPage : IAsyncDisposable
     public ILocator Card(string peer) =>
         Page.GetByRole(AriaRole.Article, new() { Name = peer, Exact = true });
 
-    /// <summary>The word for a peer's position on its card.</summary>
+    /// <summary>The state label on a peer's card.</summary>
     public ILocator Word(string peer) => Card(peer).Locator("header .pill");
 
-    /// <summary>Waits for the word on a peer's card.</summary>
+    /// <summary>Waits until a peer's card shows this state label.</summary>
     public Task SaysAsync(string peer, string word, float seconds = 20) =>
         Expect(Word(peer)).ToHaveTextAsync(word, new() { Timeout = seconds * 1000 });
 
-    /// <summary>Waits for the first line to say something.</summary>
+    /// <summary>Waits until the quorum summary contains the text.</summary>
     public Task QuorumSaysAsync(string text, float seconds = 20) =>
         Expect(Quorum).ToContainTextAsync(text, new() { Timeout = seconds * 1000 });
 
-    /// <summary>The seconds that count down on a peer's card.</summary>
+    /// <summary>Reads the countdown on a peer's card, in seconds.</summary>
     public async Task<double> LeftAsync(string peer)
     {
         var text = await Card(peer).Locator(".left").InnerTextAsync();
@@ -79,7 +79,7 @@ internal sealed class CircuitPage : IAsyncDisposable
             .map((e) => `${e.tagName}.${e.className}#${e.id}`).slice(0, 12).join(" ")
         """);
 
-    /// <summary>Saves a picture, if a variable names a folder for it.</summary>
+    /// <summary>Saves a screenshot if CRETO_SCREENSHOTS names a folder.</summary>
     public Task PictureAsync(string name) => Environment.GetEnvironmentVariable(Folder) is { Length: > 0 } folder
         ? Page.ScreenshotAsync(new() { Path = Path.Combine(folder, name + ".png"), FullPage = true })
         : Task.CompletedTask;

@@ -18,7 +18,7 @@ internal sealed class Demo : IAsyncDisposable
     /// <summary>Where node-1 serves HTTP.</summary>
     public Uri Url { get; }
 
-    /// <summary>Where its page is.</summary>
+    /// <summary>The URL of node-1's dashboard.</summary>
     public Uri Page => new(Url, "/circuits");
 
     /// <summary>The link that the demo prints with the token in it.</summary>
@@ -27,7 +27,7 @@ internal sealed class Demo : IAsyncDisposable
     public string Token => Link.Fragment["#token=".Length..];
 
     /// <summary>
-    /// Returns the first of four free ports that no other test's demo takes while this one restarts, as it would the default ones.
+    /// Returns the first of four free ports. Another test's demo could take the default ports while this demo restarts.
     /// </summary>
     public static int UnusualPort()
     {
@@ -35,7 +35,7 @@ internal sealed class Demo : IAsyncDisposable
         return Enumerable.Range(14_080, 1000).First(first => !taken.Overlaps(Enumerable.Range(first, 4)));
     }
 
-    /// <summary>Starts it; a circuit stays open long enough for a slow machine to look at it.</summary>
+    /// <summary>Starts the demo. Circuits stay open long enough to be observed on a slow machine.</summary>
     public static async Task<Demo> StartAsync(bool control, int? port = null)
     {
         var file = Path.Combine(Path.GetTempPath(), $"{Guid.NewGuid():N}.conf");
@@ -49,7 +49,7 @@ internal sealed class Demo : IAsyncDisposable
         return new Demo(process, url, file);
     }
 
-    /// <summary>Injects a fault by the panel's endpoint.</summary>
+    /// <summary>Injects a fault through the panel's endpoint.</summary>
     public async Task FaultAsync(string node, string act)
     {
         using var answer = await PostAsync($"/api/circuit-panel/{node}/{act}", Token);
@@ -64,7 +64,7 @@ internal sealed class Demo : IAsyncDisposable
         return await _http.SendAsync(request);
     }
 
-    /// <summary>Waits until node-1's circuit to a peer is in a state, as its API says.</summary>
+    /// <summary>Waits until node-1's API reports this state for its circuit to a peer.</summary>
     public Task StateAsync(string peer, string state) => Await.ThatAsync(
         () => JsonDocument.Parse(_http.GetStringAsync(new Uri(Url, "/api/circuits")).Result).RootElement
             .GetProperty("circuits").EnumerateArray()

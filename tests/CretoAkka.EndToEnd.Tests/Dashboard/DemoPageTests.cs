@@ -103,7 +103,7 @@ public sealed class DemoPageTests(Chromium chromium)
         await Expect(page.Page.Locator("#nodes .live")).ToHaveCountAsync(4, new() { Timeout = 20_000 });
         await page.QuorumSaysAsync("4 of 4 reachable");
         await page.SaysAsync("node-4", "Closed");
-        // That nobody answered is all there was to complain of.
+        // The only errors are the failed connections.
         Assert.All(page.Errors, error => Assert.Contains("net::ERR_", error, StringComparison.Ordinal));
     }
 

@@ -6,7 +6,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace CretoAkka.EndToEnd.Tests.Dashboard;
 
-/// <summary>The page of a host that a test says what to show to, in a browser.</summary>
+/// <summary>Browser tests of the dashboard, on a host whose circuits the test controls.</summary>
 [Collection("browser")]
 [Trait("Category", "Long")]
 public sealed class HostPageTests(Chromium chromium)
@@ -87,7 +87,7 @@ public sealed class HostPageTests(Chromium chromium)
         await Expect(rows).ToHaveCountAsync(2);
         await Expect(rows.First).ToHaveAttributeAsync("aria-pressed", "true");
         await page.SaysAsync("node-2", "Closed");
-        // The other node does not name this one, so its stream is not for this page.
+        // The other node does not list this node, so this page may not read its stream.
         await Expect(page.Page.Locator("#nodes .none")).ToHaveCountAsync(1);
 
         for (var i = 0; i < 5; i++)

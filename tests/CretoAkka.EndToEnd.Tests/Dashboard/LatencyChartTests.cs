@@ -115,7 +115,7 @@ public sealed class LatencyChartTests(Chromium chromium)
 
     private static Task<LyingNode> NodeAsync() => NodeAsync(0.001, 0.002, 0.003, 0.004);
 
-    // Says a state for each of these medians, ten seconds apart; the 99th percentile is ten times as much.
+    // Sends one state for each median, with timestamps ten seconds apart. The p99 is ten times the median.
     private static Task<LyingNode> NodeAsync(params double?[] medians) => LyingNode.StartAsync(
         [.. medians.Select((median, i) => ("state", StateAt(i, median)))]);
 

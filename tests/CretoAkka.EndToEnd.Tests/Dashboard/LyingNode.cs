@@ -6,17 +6,17 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace CretoAkka.EndToEnd.Tests.Dashboard;
 
-/// <summary>A server whose stream says what a test has it say, to whoever asks, and then nothing more.</summary>
+/// <summary>A server that streams the test's frames to every client, and then stays silent.</summary>
 internal sealed class LyingNode : IAsyncDisposable
 {
     private readonly WebApplication _app;
 
     private LyingNode(WebApplication app) => _app = app;
 
-    /// <summary>Where it is, as <c>creto.dashboard.nodes</c> names it.</summary>
+    /// <summary>The server's address, for <c>creto.dashboard.nodes</c>.</summary>
     public string Address => _app.Urls.Single();
 
-    /// <summary>Starts one.</summary>
+    /// <summary>Starts the server.</summary>
     /// <param name="frames">The events to send: kind and data.</param>
     public static async Task<LyingNode> StartAsync(params (string Kind, string Data)[] frames)
     {

@@ -13,7 +13,7 @@ public sealed class LyingNodeTests(Chromium chromium)
 {
     private static readonly string Name = new('n', 257);
 
-    // Frames that no node sends.
+    // Frames that no correct node sends.
     private static readonly (string Kind, string Data)[] Wrong =
     [
         ("state", "{"),
@@ -115,7 +115,7 @@ public sealed class LyingNodeTests(Chromium chromium)
 
     private static string WithCircuit(string field, string json)
     {
-        // An escape hatch for numbers that no reader here takes.
+        // Insert the JSON as text, so that it can hold out-of-range numbers such as 1e400.
         var state = Frames.State("node-1");
         Put(state["circuits"]![0]!.AsObject(), field, "\"here\"");
         return state.ToJsonString().Replace("\"here\"", json, StringComparison.Ordinal);

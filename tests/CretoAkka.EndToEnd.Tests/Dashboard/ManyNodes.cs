@@ -10,13 +10,13 @@ using Microsoft.Extensions.DependencyInjection;
 namespace CretoAkka.EndToEnd.Tests.Dashboard;
 
 /// <summary>
-/// A server in the place of many nodes, node-2 and on, that say each second how they see the others.
+/// One server that simulates many nodes, from node-2 on. Each node streams the state of its circuits once a second.
 /// </summary>
 internal sealed class ManyNodes : IAsyncDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    // Stands for the time in the texts, which are written once.
+    // A placeholder for the time, so that each frame is serialized only once.
     private const string Now = "NOW";
 
     private readonly ConcurrentDictionary<(string Node, string? Open), string> _texts = new();
@@ -25,13 +25,13 @@ internal sealed class ManyNodes : IAsyncDisposable
 
     private ManyNodes(WebApplication app, int members) => (_app, _members) = (app, members);
 
-    /// <summary>Where they are, as <c>creto.dashboard.nodes</c> names them.</summary>
+    /// <summary>The nodes' addresses, for <c>creto.dashboard.nodes</c>.</summary>
     public IReadOnlyList<string> Addresses => [.. _app.Urls];
 
-    /// <summary>The peer that all of them have cut off; null: none.</summary>
+    /// <summary>The peer whose circuit is open on all nodes, or null.</summary>
     public string? Open { get; set; }
 
-    /// <summary>Starts them.</summary>
+    /// <summary>Starts the server.</summary>
     /// <param name="members">How many members there are, node-1 among them.</param>
     public static async Task<ManyNodes> StartAsync(int members)
     {
@@ -46,7 +46,7 @@ internal sealed class ManyNodes : IAsyncDisposable
         return nodes;
     }
 
-    /// <summary>The name of a member, from 1.</summary>
+    /// <summary>The name of a member. Numbers start at 1.</summary>
     public static string Name(int number) => string.Create(CultureInfo.InvariantCulture, $"node-{number}");
 
     public async ValueTask DisposeAsync()

@@ -37,13 +37,13 @@ internal sealed class Reader
         .SelectMany(child => Below(child).Prepend(child))
         .Where(child => !child.Ignored);
 
-    /// <summary>A node.</summary>
-    /// <param name="Id">Its own.</param>
-    /// <param name="Ignored">Not said.</param>
+    /// <summary>A node of the accessibility tree.</summary>
+    /// <param name="Id">The node's ID.</param>
+    /// <param name="Ignored">Whether screen readers skip the node.</param>
     /// <param name="Role">The accessibility role.</param>
     /// <param name="Name">The accessible name.</param>
-    /// <param name="Live">How what changes in it is said; null: it is not.</param>
-    /// <param name="Level">That of a heading.</param>
+    /// <param name="Live">How changes are announced, or null if they are not.</param>
+    /// <param name="Level">The heading level.</param>
     /// <param name="Children">The child nodes.</param>
     internal sealed record Node(
         string Id, bool Ignored, string Role, string Name, string? Live, int? Level, IReadOnlyList<string> Children)

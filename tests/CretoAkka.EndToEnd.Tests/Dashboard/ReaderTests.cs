@@ -4,7 +4,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace CretoAkka.EndToEnd.Tests.Dashboard;
 
-/// <summary>The page as whoever does not see it hears it: the tree that Chromium hands a screen reader.</summary>
+/// <summary>Checks the accessibility tree that Chromium gives a screen reader.</summary>
 [Collection("browser")]
 [Trait("Category", "Long")]
 public sealed class ReaderTests(Chromium chromium)
@@ -70,7 +70,7 @@ public sealed class ReaderTests(Chromium chromium)
         Assert.All(
             reader.All.Where(node => Places.Contains(node.Role, StringComparer.Ordinal)),
             place => Assert.NotEqual("", place.Name));
-        // A section without a name is no place to go to.
+        // A section is a landmark only if it has a name.
         Assert.Equal(
             [
                 "Quorum", "In trouble", "Who reaches whom", "Who reaches whom", "What happened", "Peers", "Latency",
@@ -78,7 +78,7 @@ public sealed class ReaderTests(Chromium chromium)
             ],
             reader.Of("region").Select(region => region.Name));
         Assert.Equal(1, reader.Of("heading").Count(title => title.Level == 1));
-        // From one level to the next no step is left out, so that a reader who goes by headings finds all.
+        // No heading level is skipped, so that navigation by headings finds them all.
         var levels = reader.Of("heading").Select(title => title.Level!.Value).ToList();
         Assert.All(levels.Zip(levels.Skip(1)), pair => Assert.True(pair.Second <= pair.First + 1));
     }
@@ -97,7 +97,7 @@ public sealed class ReaderTests(Chromium chromium)
               new MutationObserver(() => window.said.push(news.textContent)).observe(news, { childList: true });
             }
             """);
-        // Nothing lies between the two: they may come as one.
+        // These two changes are back to back, so they may arrive in one update.
         host.Circuits.Reset("node-3");
         host.Circuits.ForceOpen("node-2");
         await page.SaysAsync("node-2", "Forced open");

@@ -3,10 +3,13 @@ using System.Runtime.InteropServices;
 
 namespace CretoAkka.EndToEnd.Tests.Packages;
 
-/// <summary>Runs a program as a user would from a shell, whatever runs these tests.</summary>
+/// <summary>Runs a program as a user would from a shell, isolated from the test runner.</summary>
 internal static class Command
 {
-    /// <summary>The file that marks a folder as a machine of its own: commands there find nothing of this user's.</summary>
+    /// <summary>
+    /// The file that marks a folder as a simulated machine. Commands there do not see the current user's packages or
+    /// tools.
+    /// </summary>
     public const string Mark = ".machine";
 
     /// <summary>The folder of restored packages on such a machine.</summary>
@@ -18,21 +21,21 @@ internal static class Command
     /// <summary>How long a command may take.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
 
-    // What "dotnet test" tells its children would lead another build astray.
+    // These environment variables, inherited from "dotnet test", would interfere with another build.
     private static readonly string[] Strays = ["MSBUILD", "VSTEST", "DOTNET_HOST", "CI"];
 
-    /// <summary>The folder of the .NET that runs this: where shims of tools look for it.</summary>
+    /// <summary>The root of the running .NET installation, where tool shims look for the runtime.</summary>
     public static string DotNetRoot { get; } =
         Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", ".."));
 
     /// <summary>The .NET command line.</summary>
     public static string DotNet { get; } = Path.Combine(DotNetRoot, "dotnet");
 
-    /// <summary>Runs the .NET command line; fails the test unless it ends with 0.</summary>
+    /// <summary>Runs the .NET command line, and asserts that it exits with 0.</summary>
     public static Task<string> DotNetAsync(string folder, params string[] arguments) =>
         RunAsync(DotNet, folder, arguments);
 
-    /// <summary>Runs the .NET command line where it must not end with 0.</summary>
+    /// <summary>Runs the .NET command line, and asserts that it fails.</summary>
     public static async Task<string> FailAsync(string folder, params string[] arguments)
     {
         await using var command = StartDotNet(folder, arguments);
@@ -41,7 +44,7 @@ internal static class Command
         return command.AllOutput;
     }
 
-    /// <summary>Runs a program, and returns its output. Fails the test unless it ends with 0.</summary>
+    /// <summary>Runs a program, asserts that it exits with 0, and returns its output.</summary>
     public static async Task<string> RunAsync(string program, string folder, params string[] arguments)
     {
         await using var command = Start(program, folder, arguments);
@@ -49,7 +52,7 @@ internal static class Command
         return command.AllOutput;
     }
 
-    /// <summary>Starts the .NET command line, without waiting for its end.</summary>
+    /// <summary>Starts the .NET command line without waiting for it to exit.</summary>
     public static ChildProcess StartDotNet(string folder, params string[] arguments) =>
         Start(DotNet, folder, arguments);
 
@@ -71,7 +74,7 @@ internal static class Command
         start.Environment["DOTNET_ADD_GLOBAL_TOOLS_TO_PATH"] = "false";
         start.Environment["DOTNET_GENERATE_ASPNET_CERTIFICATE"] = "false";
         start.Environment["DOTNET_NOLOGO"] = "true";
-        start.Environment["RunAnalyzersDuringBuild"] = "false"; // They have seen these sources already.
+        start.Environment["RunAnalyzersDuringBuild"] = "false"; // The main build has analyzed these sources.
     }
 
     private static string? MachineOf(string? folder) =>

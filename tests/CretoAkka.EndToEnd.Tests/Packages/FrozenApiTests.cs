@@ -1,6 +1,8 @@
 namespace CretoAkka.EndToEnd.Tests.Packages;
 
-/// <summary>A small library under the build files of src: its public names are compared with its files.</summary>
+/// <summary>
+/// Builds a small library with the build files of src, which compare its public API with its PublicAPI files.
+/// </summary>
 [Trait("Category", "Long")]
 public sealed class FrozenApiTests : IDisposable
 {

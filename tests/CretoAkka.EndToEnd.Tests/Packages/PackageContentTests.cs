@@ -5,14 +5,13 @@ using System.Xml.Linq;
 
 namespace CretoAkka.EndToEnd.Tests.Packages;
 
-/// <summary>What is in each package.</summary>
 [Collection("packages")]
 [Trait("Category", "Long")]
 public sealed class PackageContentTests(PackageFeed feed)
 {
     private const string Templates = "CretoAkka.Templates";
 
-    // The node is the tool, and the templates have no assembly. The others are no packages of their own.
+    // The node is packed as the tool, and the templates have no assembly.
     private static readonly string[] NoLibraries = ["CretoAkka.Node", Templates];
 
     private static readonly Guid EmbeddedSource = new("0E8A571B-6926-466E-B4AD-8AB04611F5FE");

@@ -3,14 +3,14 @@ using System.Text.RegularExpressions;
 namespace CretoAkka.EndToEnd.Tests.Packages;
 
 /// <summary>
-/// A machine of its own, on which the README was followed: the packages are in the folder <c>packages</c> of a clone.
-/// They are packed once, from what was built for the tests.
+/// A simulated machine, set up as the README describes: the packages are in the folder <c>packages</c> of a clone. They
+/// are packed once, from the output of the test build.
 /// </summary>
 public sealed class PackageFeed : IAsyncLifetime
 {
     private readonly DirectoryInfo _machine = Directory.CreateTempSubdirectory("creto-packages-");
 
-    /// <summary>The version that all packages have: the one line that names it.</summary>
+    /// <summary>The version of all packages, read from its single definition.</summary>
     public static string Version { get; } = Regex.Match(
         WorkingCopy.Read("src/Directory.Build.props"), "<Version>(?<v>[^<]+)</Version>",
         RegexOptions.ExplicitCapture, TimeSpan.FromSeconds(10)).Groups["v"].Value;
@@ -24,16 +24,16 @@ public sealed class PackageFeed : IAsyncLifetime
     /// <summary>The packages by name.</summary>
     public IReadOnlyDictionary<string, string> Packages => Files(".nupkg");
 
-    /// <summary>Their symbols by name.</summary>
+    /// <summary>The symbol packages by name.</summary>
     public IReadOnlyDictionary<string, string> Symbols => Files(".snupkg");
 
-    /// <summary>The packages that this machine has restored already, ours not among them.</summary>
+    /// <summary>The third-party packages that this machine has already restored.</summary>
     private static IEnumerable<string> Others => Directory.EnumerateDirectories(
             Environment.GetEnvironmentVariable("NUGET_PACKAGES")
             ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages"))
         .Where(package => !Path.GetFileName(package).StartsWith("creto", StringComparison.Ordinal));
 
-    // Release or Debug: as these tests were built, and everything else with them.
+    // Release or Debug, whichever these tests and the libraries were built in.
     private static string Configuration =>
         Directory.GetParent(AppContext.BaseDirectory.TrimEnd(Path.DirectorySeparatorChar))!.Name;
 
@@ -47,8 +47,8 @@ public sealed class PackageFeed : IAsyncLifetime
             Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
             File.Copy(Path.Combine(WorkingCopy.Root, file), copy);
         }
-        // A user's commands find what else they need in the cache, so that tests ask no server. Windows lets not
-        // everybody make links, so there they ask.
+        // Link the other packages into the cache, so that tests need no server. On Windows, creating links needs a
+        // privilege, so the packages are downloaded there.
         if (!OperatingSystem.IsWindows())
         {
             await File.WriteAllTextAsync(
@@ -67,10 +67,10 @@ public sealed class PackageFeed : IAsyncLifetime
         return Task.CompletedTask;
     }
 
-    /// <summary>A folder beside the clone; empty, if it is new.</summary>
+    /// <summary>Returns a folder beside the clone, creating it if necessary.</summary>
     public string NewFolder(string name) => _machine.CreateSubdirectory(name).FullName;
 
-    // One process for all of them: to start one each would take longer than to pack.
+    // Pack all projects in one process: starting a process for each would take longer than packing.
     private async Task PackAsync()
     {
         var all = Path.Combine(NewFolder("pack"), "all.proj");

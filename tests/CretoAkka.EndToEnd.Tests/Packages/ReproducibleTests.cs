@@ -46,7 +46,7 @@ public sealed class ReproducibleTests : IDisposable
         Write(root, "src/library/One.cs", "namespace Library;\n\n/// <summary>One.</summary>\npublic static class One;\n");
         Write(root, "src/library/PublicAPI.Shipped.txt", "#nullable enable\nLibrary.One\n");
         Write(root, "src/library/PublicAPI.Unshipped.txt", "#nullable enable\n");
-        // What of a repository the build looks at.
+        // The files of the repository that the build reads.
         Write(root, ".git/HEAD", "ref: refs/heads/main\n");
         Write(root, ".git/refs/heads/main", Commit + "\n");
         Write(root, ".git/config", $"[core]\n\trepositoryformatversion = 0\n[remote \"origin\"]\n\turl = {Remote}\n");

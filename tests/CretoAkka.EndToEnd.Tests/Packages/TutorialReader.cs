@@ -17,7 +17,7 @@ internal sealed class TutorialReader(PackageFeed feed) : IAsyncDisposable
 
     public IReadOnlyDictionary<string, ChildProcess> Nodes => _nodes;
 
-    /// <summary>The output of the last command that has run to its end.</summary>
+    /// <summary>The output of the last completed command.</summary>
     public string LastOutput { get; private set; } = "";
 
     public bool IsAtEnd => _fences.Count == 0;

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace CretoAkka.EndToEnd.Tests.Packages;
 
-/// <summary>What a reader does first: the commands of the README, in folders beside a clone.</summary>
+/// <summary>A new user's first steps: the commands of the README, run in folders beside a clone.</summary>
 [Collection("packages")]
 [Trait("Category", "Long")]
 public sealed class UseTests(PackageFeed feed)
@@ -20,12 +20,12 @@ public sealed class UseTests(PackageFeed feed)
         var folder = feed.NewFolder("two-nodes");
         foreach (var file in Directory.EnumerateFiles(folder, "*.conf"))
             await File.WriteAllTextAsync(file, WithFreePorts(await File.ReadAllTextAsync(file), ports));
-        await Command.DotNetAsync(folder, "build", "-nologo", "-v:q"); // Two at once would build into one folder.
+        await Command.DotNetAsync(folder, "build", "-nologo", "-v:q"); // Concurrent builds would share one folder.
 
         await using var one = Command.StartDotNet(folder, "run", "--no-build");
         await using var two = Command.StartDotNet(folder, "run", "--no-build", "node-2.conf");
 
-        await one.SaysAsync(" INF] PeerCircuits "); // The end of a time, a level and a source.
+        await one.SaysAsync(" INF] PeerCircuits "); // The log level and the source.
         await one.SaysAsync(" INF] host: Application started");
         await one.SaysAsync("node-2 votes for ");
         await two.SaysAsync("node-1 votes for ");
@@ -114,7 +114,7 @@ public sealed class UseTests(PackageFeed feed)
         await ReadmeAsync(folder, "dotnet add package");
     }
 
-    // The one command with this beginning, as the README or the page of the packages has it.
+    // Returns the only command with this prefix in the README or docs/package.md.
     private static string ShownCommand(string beginning) => Pages.FencesIn("sh")
         .Where(fence => fence.Page is "README.md" or "docs/package.md")
         .SelectMany(fence => fence.Text.Split('\n'))
@@ -137,7 +137,7 @@ public sealed class UseTests(PackageFeed feed)
         return folder;
     }
 
-    // All libraries together, so that each has been restored and compiled against.
+    // References all libraries, so that the build restores and compiles against each.
     private async Task AddAllPackagesAsync(string project)
     {
         var references = feed.Packages.Keys.Where(name => name is not ("creto" or "CretoAkka" or "CretoAkka.Templates"))
@@ -147,7 +147,6 @@ public sealed class UseTests(PackageFeed feed)
             "</Project>", $"<ItemGroup>{string.Concat(references)}</ItemGroup></Project>", StringComparison.Ordinal));
     }
 
-    // Other tests run on this machine at the same time.
     private static async Task AssertNoStartAsync(string folder, string setting, string cause)
     {
         await File.WriteAllTextAsync(Path.Combine(folder, "wrong.conf"), $"include \"node-2.conf\"\n{setting}");
@@ -158,6 +157,7 @@ public sealed class UseTests(PackageFeed feed)
         Assert.StartsWith("error: ", Assert.Single(node.Lines, line => line.Contains(cause, StringComparison.Ordinal)), StringComparison.Ordinal);
     }
 
+    // Other tests run at the same time, so the documented ports may be taken.
     private static string WithFreePorts(string text, NodeFiles ports) =>
         ShownPorts.Aggregate(
             text, (replaced, port) => replaced.Replace(port, Port(ports, port), StringComparison.Ordinal));

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace CretoAkka.EndToEnd.Tests.Samples;
 
-/// <summary>The command line of a built sample, and the meaning of its output.</summary>
+/// <summary>Starts built samples, and interprets their output.</summary>
 internal static class BuiltSample
 {
     // A host watches every folder below its own, which takes seconds in a crowded temporary folder.
@@ -22,7 +22,7 @@ internal static class BuiltSample
                 start.Environment[name] = value;
         });
 
-    /// <summary>Waits until a bare node has delivered so many messages to a peer whose circuit is closed.</summary>
+    /// <summary>Waits until a bare node has delivered this many messages to a peer whose circuit is closed.</summary>
     public static Task DeliversAsync(this ChildProcess node, string peer, int messages) => node.ThatAsync(
         () => node.Lines.Any(line => line.Split(' ') is [var to, "Closed:", var number, "delivered,", ..]
             && to == peer && int.Parse(number, CultureInfo.InvariantCulture) >= messages),

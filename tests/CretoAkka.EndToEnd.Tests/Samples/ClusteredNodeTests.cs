@@ -27,7 +27,7 @@ public sealed class ClusteredNodeTests : IAsyncLifetime
     [UnixFact]
     public async Task A_cluster_changes_to_sockets_one_node_at_a_time_and_restarts_on_them()
     {
-        // Only the socket transport warns of log-transport, which shows that it runs.
+        // Only the socket transport warns about log-transport, so the warning proves that it is in use.
         const string Sockets = """
             akka.remote.dot-netty.tcp { transport-class = "CretoAkka.Sockets.SocketTransport, CretoAkka.Sockets", log-transport = on }
             """;
@@ -70,7 +70,7 @@ public sealed class ClusteredNodeTests : IAsyncLifetime
     private static bool IsAdviceToRestart(string line) =>
         line.Contains("must restart", StringComparison.Ordinal) || line.Contains("Restart that", StringComparison.Ordinal);
 
-    // On a busy machine, the first seed would find no answer in time, and form a cluster of its own.
+    // Omit the node from its own seeds. On a busy machine, the first seed could time out and form its own cluster.
     private void Restart(int index, params string[] arguments) =>
         Start(index, _ports.Where(port => port != _ports[index]), arguments);
 

@@ -10,7 +10,7 @@ public sealed class SamplesTests
     {
         using var files = new NodeFiles();
         await using var one = BuiltSample.Start("BareNode", files.Write("node-1", "node-2", NodeFiles.OpensSoon));
-        await one.SaysAsync("node-2 Open: 0 delivered"); // It runs first, and alone.
+        await one.SaysAsync("node-2 Open: 0 delivered"); // node-2 has not started yet.
         await using var two = BuiltSample.Start("BareNode", files.Write("node-2", "node-1"));
 
         await one.SaysAsync("the first vote: node-2: ");
@@ -136,7 +136,7 @@ public sealed class SamplesTests
 
         Assert.Equal(0, await client.ExitAsync());
         string[] output = [.. client.Lines];
-        // Three fail, and more where this machine stands still so long that a failure is not the peer's.
+        // Three calls time out, or more if this machine pauses so long that a timeout is not counted against the peer.
         var failed = output[..6].TakeWhile(line => line.Contains("CircuitTimeoutException, so", StringComparison.Ordinal)).Count();
         Assert.InRange(failed, 3, 5);
         Assert.All(output[failed..6], line => Assert.Contains("CircuitOpenException, so", line, StringComparison.Ordinal));

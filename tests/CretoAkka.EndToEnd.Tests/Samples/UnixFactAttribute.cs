@@ -1,6 +1,8 @@
 namespace CretoAkka.EndToEnd.Tests.Samples;
 
-/// <summary>A test that sends signals, and has authorities of its own by an environment variable of OpenSSL.</summary>
+/// <summary>
+/// A test that sends signals, or trusts its own certificate authorities through an OpenSSL environment variable.
+/// </summary>
 internal sealed class UnixFactAttribute : FactAttribute
 {
     public UnixFactAttribute()

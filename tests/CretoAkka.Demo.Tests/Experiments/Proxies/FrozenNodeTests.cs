@@ -21,7 +21,7 @@ public sealed class FrozenNodeTests : IAsyncLifetime
             await DisposeAsync();
     }
 
-    // A port that is free now may be somebody else's outgoing one before the system listens there.
+    // An outgoing connection may take a free port before the actor system binds it.
     private bool TryStart(bool last)
     {
         _network = new LinkNetwork(Names, seed: 1);

@@ -15,7 +15,7 @@ internal static class Handshake
         return Frame(Block(2, instruction));
     }
 
-    /// <summary>A length of four bytes, and what it counts.</summary>
+    /// <summary>Prefixes a message with its four-byte length.</summary>
     public static byte[] Frame(byte[] message)
     {
         var frame = new byte[4 + message.Length];
@@ -24,7 +24,7 @@ internal static class Handshake
         return frame;
     }
 
-    /// <summary>A field of protobuf that is shorter than 128 bytes.</summary>
+    /// <summary>Encodes a length-delimited protobuf field of fewer than 128 bytes.</summary>
     public static byte[] Block(int field, ReadOnlySpan<byte> content) =>
         [(byte)((field << 3) | 2), checked((byte)content.Length), .. content];
 }

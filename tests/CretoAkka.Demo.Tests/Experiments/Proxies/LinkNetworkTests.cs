@@ -195,7 +195,7 @@ public sealed class LinkNetworkTests : IAsyncLifetime
         Assert.Equal(Frame(1), await ReadAsync(new FrameReader(target)));
     }
 
-    // Frames in the other direction measure the time: the proxy was running, and still took nothing from the sender.
+    // Frames in the other direction serve as a clock: they prove that the proxy ran while the sender was blocked.
     private async Task<bool> IsStuckAsync(Task sending)
     {
         for (var i = 0; i < 1000 && !sending.IsCompleted; i++)

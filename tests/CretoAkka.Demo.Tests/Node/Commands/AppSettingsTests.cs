@@ -2,7 +2,7 @@ using CretoAkka.Node.Commands;
 
 namespace CretoAkka.Node.Tests.Commands;
 
-/// <summary><c>creto config</c> with the files of .NET's configuration.</summary>
+/// <summary><c>creto config</c> with .NET configuration files.</summary>
 public sealed class AppSettingsTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory();

@@ -6,7 +6,7 @@ using CretoAkka.Replicas.Processes;
 
 namespace CretoAkka.Node.Tests.Commands;
 
-/// <summary>Help of every command: examples that work, by the name of the tool.</summary>
+/// <summary>The help of every command has valid examples that use the tool's name.</summary>
 public sealed class CommandExamplesTests
 {
     public static TheoryData<string> Commands => [.. All(Node().Root, "")];

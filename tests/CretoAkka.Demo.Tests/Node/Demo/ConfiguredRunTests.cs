@@ -3,7 +3,7 @@ using CretoAkka.Node.Demo;
 
 namespace CretoAkka.Node.Tests.Demo;
 
-/// <summary>Runs in this process with a file of settings.</summary>
+/// <summary>Runs the demo in this process with a configuration file.</summary>
 [Collection("process")]
 [Trait("Category", "Long")]
 public sealed class ConfiguredRunTests : IDisposable

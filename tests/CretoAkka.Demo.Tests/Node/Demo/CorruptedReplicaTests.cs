@@ -4,7 +4,7 @@ using CretoAkka.Pbft.Store;
 
 namespace CretoAkka.Node.Tests.Demo;
 
-/// <summary>A run in this process, so that a store can be given.</summary>
+/// <summary>Runs the demo in this process, so that the test can inject a faulty store.</summary>
 [Collection("process")]
 [Trait("Category", "Long")]
 public sealed class CorruptedReplicaTests
@@ -26,7 +26,7 @@ public sealed class CorruptedReplicaTests
         Assert.Contains(lines, line => line.EndsWith("replicas differ in state.", StringComparison.Ordinal));
     }
 
-    /// <summary>Says of every write that it is stored, and forgets those to one key.</summary>
+    /// <summary>Acknowledges every write, but drops the writes to one key.</summary>
     private sealed class Forgetful : IStateMachine
     {
         private readonly KeyValueStore _store = new();

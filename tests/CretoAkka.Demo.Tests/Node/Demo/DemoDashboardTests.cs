@@ -3,7 +3,7 @@ using CretoAkka.Node.Demo;
 
 namespace CretoAkka.Node.Tests.Demo;
 
-/// <summary>What the demo's page may do, and whom it shows.</summary>
+/// <summary>The permissions of the demo's dashboard, and the nodes that it shows.</summary>
 public sealed class DemoDashboardTests
 {
     private const string Own = """

@@ -2,7 +2,7 @@ using CretoAkka.Node.Demo;
 
 namespace CretoAkka.Node.Tests.Demo;
 
-/// <summary>Runs in this process that cannot start.</summary>
+/// <summary>In-process runs of the demo that fail to start.</summary>
 public sealed class DemoRunTests : IDisposable
 {
     private readonly string _file = Path.Combine(Path.GetTempPath(), $"{Guid.NewGuid():N}.conf");

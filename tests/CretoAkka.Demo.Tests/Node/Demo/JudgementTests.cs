@@ -3,7 +3,7 @@ using CretoAkka.Node.Demo;
 
 namespace CretoAkka.Node.Tests.Demo;
 
-/// <summary>Four real nodes, judged.</summary>
+/// <summary>The demo's final verdict on four real nodes.</summary>
 [Collection("process")]
 [Trait("Category", "Long")]
 public sealed class JudgementTests : IAsyncLifetime
@@ -70,7 +70,7 @@ public sealed class JudgementTests : IAsyncLifetime
         Assert.Equal((RunSummary.Failed, 1), (summary.Result, summary.ExitStatus));
     }
 
-    /// <summary>Opens a circuit, which counts as none, and closes it.</summary>
+    /// <summary>Forces a circuit open, then closes it.</summary>
     private async Task CloseAsync(string observer, string peer)
     {
         var circuits = _nodes[observer].System!.Circuits;
@@ -85,7 +85,7 @@ public sealed class JudgementTests : IAsyncLifetime
     private async Task JudgedAsync(string result, int status, long lost, params string[] complaints)
     {
         _complaints.Clear();
-        // Whoever fails cannot come to rest; there is nothing to wait for.
+        // A failing run never settles, so do not wait for it.
         var summary = await JudgeAsync(complaints.Length == 0 ? Await.Limit : TimeSpan.Zero);
 
         Assert.Equal(complaints, _complaints);

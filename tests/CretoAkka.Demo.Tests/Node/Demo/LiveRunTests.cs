@@ -3,7 +3,7 @@ using Spectre.Console.Testing;
 
 namespace CretoAkka.Node.Tests.Demo;
 
-/// <summary>A run in this process whose output is a terminal.</summary>
+/// <summary>Runs the demo in this process with a terminal as its output.</summary>
 [Collection("process")]
 [Trait("Category", "Long")]
 public sealed class LiveRunTests
@@ -32,7 +32,7 @@ public sealed class LiveRunTests
         Assert.StartsWith("{\"committed\":", output.ToString().TrimEnd().Split('\n')[^1], StringComparison.Ordinal);
     }
 
-    /// <summary>State and median latency of each peer; below them its timeout in force and its queue.</summary>
+    /// <summary>Checks each peer's state and median latency, and the timeout and queue below them.</summary>
     private static void AssertRow(string[] frame, string node, int self)
     {
         var at = Array.FindIndex(frame, line => Cells(line) is [var first, ..] && first == node);
@@ -47,7 +47,9 @@ public sealed class LiveRunTests
         }
     }
 
-    /// <summary>From its headline on; where a frame is drawn over the one before, that ends on the same line.</summary>
+    /// <summary>
+    /// Returns the last frame, from its headline on. The previous frame may end on the headline's line.
+    /// </summary>
     private static string[] LastFrame(string drawn)
     {
         var words = drawn.LastIndexOf(" writes committed", StringComparison.Ordinal);

@@ -8,7 +8,9 @@ using CretoAkka.Replicas.Nodes;
 
 namespace CretoAkka.Node.Tests.Demo;
 
-/// <summary>Four real nodes in this process with the demo's settings, their HTTP, and what their circuits said.</summary>
+/// <summary>
+/// Four real nodes in this process with the demo's settings, their HTTP servers and their circuit events.
+/// </summary>
 public sealed class RunningNodes : IAsyncLifetime
 {
     private readonly ConcurrentQueue<(string Observer, object Event)> _events = new();
@@ -19,7 +21,7 @@ public sealed class RunningNodes : IAsyncLifetime
 
     internal HttpClient Http { get; } = new() { Timeout = Await.Limit };
 
-    /// <summary>What happened so far, with the node that said so.</summary>
+    /// <summary>The events so far, each with the node that published it.</summary>
     internal IReadOnlyCollection<(string Observer, object Event)> Events => _events;
 
     internal ReplicaNode this[string name] => Cluster.Nodes.Single(node => node.Name == name);
@@ -44,7 +46,7 @@ public sealed class RunningNodes : IAsyncLifetime
     internal Uri Url(string node, string path) =>
         new(_servers.Urls[Cluster.Nodes.IndexOf(this[node])] + path);
 
-    /// <summary>Writes a value, and repeats that if a busy machine takes longer than a client waits.</summary>
+    /// <summary>Writes a value, and retries if the request times out on a busy machine.</summary>
     internal Task PutAsync(string through, string key, string value) => Await.ThatAsync(
         async () =>
         {
@@ -64,7 +66,7 @@ public sealed class RunningNodes : IAsyncLifetime
     internal Task PutOnceAsync(string through, string key, string value) =>
         this[through].PutAsync(key, Encoding.UTF8.GetBytes(value), CancellationToken.None);
 
-    /// <summary>Waits until all nodes have executed the same, and says where they are.</summary>
+    /// <summary>Waits until all nodes have executed the same requests, and returns their statuses.</summary>
     internal async Task<IReadOnlyList<ReplicaProtocol.ReplicaStatus>> SameAsync()
     {
         IReadOnlyList<ReplicaProtocol.ReplicaStatus> statuses = [];

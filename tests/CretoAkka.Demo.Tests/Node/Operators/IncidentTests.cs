@@ -4,7 +4,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace CretoAkka.Node.Tests.Operators;
 
-/// <summary>The node a of three members sends to b, which fails in one way after the other.</summary>
+/// <summary>In a group of three, node a sends to node b, which suffers a series of different faults.</summary>
 public sealed class IncidentTests : IAsyncLifetime
 {
     private readonly VirtualNetwork _network = new()

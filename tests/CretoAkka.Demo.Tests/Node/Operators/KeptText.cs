@@ -2,7 +2,7 @@ using System.Text;
 
 namespace CretoAkka.Node.Tests.Operators;
 
-/// <summary>Keeps what is written while it is read.</summary>
+/// <summary>Captures text, which a test can read while another thread writes.</summary>
 internal sealed class KeptText : TextWriter
 {
     private readonly StringBuilder _text = new();

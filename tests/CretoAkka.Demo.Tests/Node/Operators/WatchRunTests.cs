@@ -76,7 +76,7 @@ public sealed class WatchRunTests
         Assert.NotEmpty(_error.ToString());
     }
 
-    // The host tells its circuits twice a second: it seems silent to who has not the patience for that.
+    // The host sends its state twice a second, so a shorter timeout makes it look hung.
     [Fact]
     public async Task A_node_that_hangs_is_told_of_and_asked_again()
     {

@@ -9,8 +9,7 @@ using Xunit.Abstractions;
 namespace CretoAkka.Node.Tests.Process;
 
 /// <summary>
-/// Four replicas in processes of their own are restarted one after the other under load, each after the others have
-/// gone so far ahead that only their state can help it.
+/// Restarts four replica processes in turn under load. Each falls so far behind that it needs a state transfer.
 /// </summary>
 public sealed class CatchUpProcessTests(ITestOutputHelper output) : IAsyncLifetime
 {
@@ -81,14 +80,14 @@ public sealed class CatchUpProcessTests(ITestOutputHelper output) : IAsyncLifeti
             });
     }
 
-    // A machine that is busy may take longer than a node lets its client wait: then it is written again.
+    // The request may time out on a busy machine. The caller then retries.
     private async Task<bool> IsStoredAsync(Uri key, byte[] value, CancellationToken cancelled)
     {
         using var answer = await _http.PutAsync(key, new ByteArrayContent(value), cancelled);
         return answer.IsSuccessStatusCode;
     }
 
-    // No two pieces of the state are equal, so each has to be taken over.
+    // Random values make all parts of the state differ, so each part must be transferred.
     private static byte[] RandomBytes(int seed)
     {
         var value = new byte[KeyValueLimits.Value];

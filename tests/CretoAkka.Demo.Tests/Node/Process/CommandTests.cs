@@ -7,9 +7,7 @@ using CretoAkka.Replicas.Processes;
 
 namespace CretoAkka.Node.Tests.Process;
 
-/// <summary>
-/// The executable by its command line. One process at a time: four replicas are enough for two cores.
-/// </summary>
+/// <summary>Tests the executable's command line, one process at a time: four replicas keep two cores busy.</summary>
 [Collection("process")]
 [Trait("Category", "Long")]
 public sealed class CommandTests

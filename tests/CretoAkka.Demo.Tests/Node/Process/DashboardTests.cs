@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace CretoAkka.Node.Tests.Process;
 
-/// <summary>What an operator sees: a Prometheus server that scrapes the demo, and the queries of the dashboard.</summary>
+/// <summary>Runs the Grafana dashboard's queries against a Prometheus server that scrapes the demo.</summary>
 [Collection("process")]
 [Trait("Decision", "D22")]
 [Trait("Category", "Long")]
@@ -29,7 +29,7 @@ public sealed class DashboardTests
                 () => server.CountAsync(Filled(query)).Result > 0, $"{panel} shows something: {query}", Limit);
         }
 
-        // Nothing fires here, and still it is read; the nodes to choose from are those of the series.
+        // No annotation fires here, but its query must be valid. The node selector must offer all four nodes.
         foreach (var query in Annotations())
             Assert.Equal(0, await server.CountAsync(query));
         Assert.Equal(4, await server.CountAsync($"group by ({Choice().Label}) ({Choice().Series})"));
@@ -46,7 +46,7 @@ public sealed class DashboardTests
         Assert.All(panels.Where(IsChart), panel => Assert.NotEmpty(QueriesOf(panel)));
     }
 
-    // As Grafana fills in its variables.
+    // Substitutes the variables as Grafana does.
     private static string Filled(string query) => query
         .Replace("$instance", ".*", StringComparison.Ordinal)
         .Replace("$__rate_interval", "10s", StringComparison.Ordinal);
@@ -62,7 +62,7 @@ public sealed class DashboardTests
     private static IEnumerable<string> Annotations() => Dashboard.GetProperty("annotations").GetProperty("list")
         .EnumerateArray().Select(annotation => annotation.GetProperty("expr").GetString()!);
 
-    // What Grafana's own function of that name is given: "label_values(series, label)".
+    // Returns the arguments of the node selector's query, "label_values(series, label)".
     private static (string Series, string Label) Choice()
     {
         var query = Dashboard.GetProperty("templating").GetProperty("list").EnumerateArray()

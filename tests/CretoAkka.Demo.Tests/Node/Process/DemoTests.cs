@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace CretoAkka.Node.Tests.Process;
 
-/// <summary>The demo as a whole, in its own process, with users of its HTTP.</summary>
+/// <summary>The whole demo in its own process, with HTTP clients.</summary>
 [Collection("process")]
 public sealed class DemoTests : IDisposable
 {
@@ -41,7 +41,7 @@ public sealed class DemoTests : IDisposable
         using var directory = new TemporaryDirectory();
         var file = directory["slow-start.conf"];
         await File.WriteAllTextAsync(file, SlowStart);
-        // Without --plain too: a pipe is no terminal.
+        // No need for --plain: the output is a pipe, not a terminal.
         await using var node = CretoTool.Start("--tour", "none", "--duration", "5s", "--config", file);
 
         Assert.True(await node.ExitAsync() == 0, node.AllOutput);
@@ -86,7 +86,7 @@ public sealed class DemoTests : IDisposable
 
         var healthy = node.Output.TakeWhile(line => !line.Contains("node-4 hangs:", StringComparison.Ordinal));
         Assert.DoesNotContain(healthy, line => line.Contains("opened because of", StringComparison.Ordinal));
-        // If the restarted node-4 dials slowly, it is still on a detour when it lies, and its carriers refuse it.
+        // If the restarted node-4 connects slowly, it is still on a detour when it lies, and its relays refuse it.
         var warnings = node.Error.Where(line => !line.EndsWith("from node-4 are dropped: that member is proven faulty", StringComparison.Ordinal)).ToList();
         Assert.NotEmpty(warnings);
         Assert.All(warnings, line => Assert.Matches("The direct link to node-|seems to have failed|Too many peers are silent", line));

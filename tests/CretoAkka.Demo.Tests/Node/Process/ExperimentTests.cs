@@ -6,7 +6,7 @@ using CretoAkka.Experiments.Workers;
 
 namespace CretoAkka.Node.Tests.Process;
 
-/// <summary>Experiments with processes of their own. Times are short, and no claim of time is made.</summary>
+/// <summary>Runs short experiments with real processes, without asserting on timing.</summary>
 [Collection("process")]
 [Trait("Category", "Long")]
 public sealed class ExperimentTests
@@ -54,7 +54,7 @@ public sealed class ExperimentTests
     [Trait("Decision", "D23")]
     public async Task On_advice_replicas_replace_a_primary_that_hangs_and_keep_one_that_is_slow()
     {
-        // No view timer ends within the hour.
+        // The view timer never expires during the test.
         var replicas = new WorkerSpec
         {
             Name = "", Way = Way.Creto, ViewTimeout = TimeSpan.FromHours(1), IsAdvised = true, WritesOneByOne = true,

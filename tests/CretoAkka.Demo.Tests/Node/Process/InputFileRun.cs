@@ -1,7 +1,7 @@
 namespace CretoAkka.Node.Tests.Process;
 
 /// <summary>
-/// One run of the executable over a file of operations, with a file of settings, in a folder and a home of its own.
+/// One run of the executable with an input file and a configuration file, in temporary working and home directories.
 /// </summary>
 public sealed class InputFileRun : IAsyncLifetime
 {
@@ -20,10 +20,10 @@ public sealed class InputFileRun : IAsyncLifetime
 
     private readonly DirectoryInfo _files = Directory.CreateTempSubdirectory("creto-files-");
 
-    /// <summary>Where it was started.</summary>
+    /// <summary>The working directory of the process.</summary>
     public DirectoryInfo Folder { get; } = Directory.CreateTempSubdirectory("creto-folder-");
 
-    /// <summary>Its user's home.</summary>
+    /// <summary>The home directory of the process.</summary>
     public DirectoryInfo Home { get; } = Directory.CreateTempSubdirectory("creto-home-");
 
     public int Status { get; private set; }

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace CretoAkka.Node.Tests.Process;
 
-/// <summary>What a run over a file of operations, with a file of settings, says and leaves behind.</summary>
+/// <summary>Checks the output and the files left by a run with an input file and a configuration file.</summary>
 [Collection("process")]
 [Trait("Category", "Long")]
 public sealed class InputFileTests(InputFileRun run) : IClassFixture<InputFileRun>

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace CretoAkka.Node.Tests.Process;
 
-/// <summary>Operators' commands against the demo, each a process, as in two terminals.</summary>
+/// <summary>Runs operator commands against the demo in separate processes, as in two terminals.</summary>
 [Collection("process")]
 [Trait("Category", "Long")]
 public sealed class OperatorTests

@@ -1,5 +1,5 @@
 namespace CretoAkka.Node.Tests.Process;
 
-/// <summary>Runs of the whole demo, one after the other, and nothing beside them: they measure time.</summary>
+/// <summary>These tests of the whole demo depend on timing, so no other test runs in parallel.</summary>
 [CollectionDefinition("process", DisableParallelization = true)]
 public sealed class ProcessCollection;

@@ -5,8 +5,8 @@ using CretoAkka.Replicas.Http;
 
 namespace CretoAkka.Node.Tests.Process;
 
-/// <summary>A test that needs a Prometheus server, which Debian's package <c>prometheus</c> brings.</summary>
-/// <remarks>Skipped, with the reason, where it is absent; not where CI=true, which promises that it is there.</remarks>
+/// <summary>A test that needs a Prometheus server (Debian package <c>prometheus</c>).</summary>
+/// <remarks>Skipped if Prometheus is missing, unless CI=true.</remarks>
 internal sealed class PrometheusFactAttribute : FactAttribute
 {
     public PrometheusFactAttribute()
@@ -16,9 +16,7 @@ internal sealed class PrometheusFactAttribute : FactAttribute
     }
 }
 
-/// <summary>
-/// A Prometheus server with the configuration and rules of the documents, but for the ports that it scrapes.
-/// </summary>
+/// <summary>A Prometheus server with the documented configuration and rules. Only the scraped ports differ.</summary>
 internal sealed class PrometheusServer : IAsyncDisposable
 {
     private const int FirstOfDocuments = HttpPorts.DefaultFirst;
@@ -27,7 +25,7 @@ internal sealed class PrometheusServer : IAsyncDisposable
     private readonly HttpClient _http = new() { Timeout = Await.Limit };
     private readonly ChildProcess _process;
 
-    /// <summary>Starts one that scrapes four nodes from this port on.</summary>
+    /// <summary>Starts a server that scrapes four nodes on consecutive ports.</summary>
     public PrometheusServer(int firstPort)
     {
         int port;
@@ -46,13 +44,13 @@ internal sealed class PrometheusServer : IAsyncDisposable
 
     private Uri Url { get; }
 
-    /// <summary>A file of the documents on monitoring.</summary>
+    /// <summary>Returns the path of a file in docs/monitoring.</summary>
     public static string Of(string file) => WorkingCopy.PathOf($"docs/monitoring/{file}");
 
     public async Task ReadyAsync() => await Await.ThatAsync(
         () => !_process.HasExited && IsReadyAsync().Result, "Prometheus is ready");
 
-    /// <summary>How many series a query gives now.</summary>
+    /// <summary>Counts the series that a query returns now.</summary>
     public async Task<int> CountAsync(string query)
     {
         var answer = await _http.GetStringAsync(new Uri(Url, "/api/v1/query?query=" + Uri.EscapeDataString(query)));
@@ -89,7 +87,7 @@ internal sealed class PrometheusServer : IAsyncDisposable
         }
         catch (HttpRequestException)
         {
-            return false; // It does not listen yet.
+            return false; // The server is not listening yet.
         }
     }
 

@@ -9,8 +9,8 @@ internal sealed class ReplicaGroupProcesses : IAsyncDisposable
 {
     private const int Size = 4;
 
-    // Ports are free again until the processes take them. So that another group does not find the same ones meanwhile,
-    // each looks elsewhere.
+    // The chosen ports stay free until the processes bind them. Each group searches a different range, so that two
+    // groups do not choose the same ports.
     private const int PortsApart = 100;
     private static int _groups;
 
@@ -29,21 +29,21 @@ internal sealed class ReplicaGroupProcesses : IAsyncDisposable
 
     public IReadOnlyList<string> Names { get; }
 
-    /// <summary>With Akka.Cluster beside the sessions; before the start.</summary>
+    /// <summary>Enables Akka.Cluster alongside the sessions. Call before starting the replicas.</summary>
     public void UseCluster()
     {
         foreach (var name in Names)
             File.AppendAllText(ConfigOf(name), "replica.cluster = on\n");
     }
 
-    /// <summary>With another view timer; before the start.</summary>
+    /// <summary>Sets the view timeout. Call before starting the replicas.</summary>
     public void UseViewTimeout(string time)
     {
         foreach (var name in Names)
             File.AppendAllText(ConfigOf(name), $"replica.view-timeout = {time}\n");
     }
 
-    /// <summary>Makes one speak, once it is started again, as a replica of a version to come would.</summary>
+    /// <summary>Makes a replica act like a future version after its next restart.</summary>
     public void Upgrade(string name) => File.AppendAllText(ConfigOf(name), "replica.rehearse-upgrade = on\n");
 
     public ChildProcess this[string name] => _processes[name];
@@ -57,7 +57,7 @@ internal sealed class ReplicaGroupProcesses : IAsyncDisposable
     public Uri UrlOf(string name) => new(string.Create(
         CultureInfo.InvariantCulture, $"http://127.0.0.1:{_firstHttp + Names.ToList().IndexOf(name)}"));
 
-    /// <summary>Starts all.</summary>
+    /// <summary>Starts all replicas.</summary>
     public async Task StartAsync()
     {
         foreach (var name in Names)
@@ -66,7 +66,7 @@ internal sealed class ReplicaGroupProcesses : IAsyncDisposable
             Assert.Equal(UrlOf(name), await this[name].UrlAsync());
     }
 
-    /// <summary>Starts one again, whose process is gone.</summary>
+    /// <summary>Restarts a replica whose process has exited.</summary>
     public async Task RestartAsync(string name)
     {
         await _processes[name].DisposeAsync();
@@ -83,15 +83,15 @@ internal sealed class ReplicaGroupProcesses : IAsyncDisposable
             File.Move(_directory[$"new/{file}"], Path.Combine(KeysDirectory, file), overwrite: true);
     }
 
-    /// <summary>Clients of all replicas that check what they are told, until they are interrupted.</summary>
+    /// <summary>Starts clients that send load to all replicas and check the replies.</summary>
     public ChildProcess Load(string duration) => CretoTool.Start(
         ["load", .. Names.SelectMany(name => new[] { "--url", $"{UrlOf(name)}" }), "--keys", KeysDirectory,
             "--duration", duration, "--check"]);
 
-    /// <summary>What all processes said, for a message when a test fails.</summary>
+    /// <summary>The output of all processes, for failure messages.</summary>
     public string AllOutput => string.Join('\n', _processes.Select(pair => $"--- {pair.Key}\n{pair.Value.AllOutput}"));
 
-    /// <summary>Where they say they are, too.</summary>
+    /// <summary>Reports the status of each replica, for failure messages.</summary>
     public async Task<string> StateAsync(HttpClient http)
     {
         var states = await Task.WhenAll(Names.Select(async name =>

@@ -8,7 +8,7 @@ using CretoAkka.Replicas.Signing;
 
 namespace CretoAkka.Node.Tests.Process;
 
-/// <summary>Four replicas in processes of their own under load, and what may happen to processes and disks.</summary>
+/// <summary>Four replica processes under load, with process and disk faults.</summary>
 [Trait("Category", "Long")]
 public sealed class ReplicaProcessTests : IAsyncLifetime
 {
@@ -62,7 +62,7 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
         Assert.Contains("is missing, though it has voted;", _group["node-3"].AllOutput, StringComparison.Ordinal);
         await ReturnsAsync("node-3 has a disk again");
 
-        // Now its votes are needed.
+        // Without node-1, a quorum needs the votes of node-3.
         await _group["node-1"].KillAsync();
         await ProgressAsync("node-1 is killed, and node-3 votes");
         await _group.RestartAsync("node-1");
@@ -95,14 +95,14 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
             await ServesAsync(name);
         }
 
-        // They heard what they have no name for, and it did not count against the one who said it.
+        // The older replicas ignored the unknown messages, and did not count them against the sender.
         foreach (var name in _group.Names.Where(name => name != newer))
         {
             await Await.ThatAsync(
                 () => PassedOverAsync(name, newer).Result > 0, $"{name} passes over what it does not know", Patience);
             Assert.Equal("Closed", await StateAsync(name, newer));
         }
-        // Now all the others' messages and its own are needed.
+        // Without node-1, a quorum needs all remaining replicas, including the newer one.
         await _group["node-1"].KillAsync();
         await ProgressAsync("node-1 is killed, and the newer one votes");
         await _group.RestartAsync("node-1");
@@ -160,7 +160,7 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
 
         await ServesAsync("node-4");
         Assert.Equal("2", await GetAsync("node-4", "meanwhile"));
-        _group["node-1"].Interrupt(); // As one that is tried in a terminal ends.
+        _group["node-1"].Interrupt(); // Like Ctrl-C in a terminal.
         foreach (var name in _group.Names.Skip(1))
             _group[name].Terminate();
         foreach (var name in _group.Names)
@@ -265,7 +265,7 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
         _group[name].Resume();
     }
 
-    // Every other replica must answer it, and then all others must go on: who fails shows where all of them are.
+    // Recovery needs answers and then progress from all other replicas, so a failure reports the status of each.
     private async Task VotesAgainAsync(string name)
     {
         try
@@ -278,7 +278,7 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
         }
     }
 
-    /// <summary>As many operations a second as a machine that does much else meanwhile lets one expect.</summary>
+    /// <summary>Waits for a quarter of the usual throughput, which even a busy machine should reach.</summary>
     private async Task ReturnsAsync(string when)
     {
         var before = Rates().Count;
@@ -288,7 +288,7 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
             Patience);
     }
 
-    /// <summary>The clients are answered as many times again, whatever the state of one replica.</summary>
+    /// <summary>Waits until <see cref="Enough"/> more operations have been answered.</summary>
     private async Task ProgressAsync(string when)
     {
         var before = Answered();
@@ -329,7 +329,7 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
             .Single(circuit => circuit.GetProperty("peer").GetString() == of).GetProperty("state").GetString();
     }
 
-    /// <summary>A replica's own users are served: it is in touch with the others and has caught up with them.</summary>
+    /// <summary>Waits until a replica serves its clients, which shows that it is connected and has caught up.</summary>
     private async Task ServesAsync(string name)
     {
         await Await.ThatAsync(
@@ -352,7 +352,7 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
         }
     }
 
-    // A machine that is busy may take longer than a node lets its client wait. Then it is written again.
+    // Retries, because the request may time out on a busy machine.
     private async Task PutAsync(string name, string key, string value)
     {
         var url = new Uri(_group.UrlOf(name), $"/kv/{key}");

@@ -3,7 +3,7 @@ using CretoAkka.Replicas.Processes;
 
 namespace CretoAkka.Node.Tests.Process;
 
-/// <summary>The file of a replica's process changes while it runs.</summary>
+/// <summary>The configuration file changes while the replica process runs.</summary>
 [Collection("process")]
 [Trait("Decision", "D21")]
 [Trait("Category", "Long")]

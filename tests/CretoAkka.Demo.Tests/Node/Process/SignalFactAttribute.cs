@@ -1,6 +1,6 @@
 namespace CretoAkka.Node.Tests.Process;
 
-/// <summary>A test that sends a signal to a process, as Ctrl-C does in a terminal of Unix.</summary>
+/// <summary>A test that sends a Unix signal to a process, as Ctrl-C does.</summary>
 internal sealed class SignalFactAttribute : FactAttribute
 {
     public SignalFactAttribute()

@@ -7,7 +7,7 @@ using CretoAkka.Pbft.Tests.Support;
 
 namespace CretoAkka.Pbft.Tests.Checkpoints;
 
-/// <summary>K = 2 and L = 4 at node-2 of four.</summary>
+/// <summary>Tests node-2 of four, with a checkpoint interval of 2 and a window of 4.</summary>
 public sealed class CheckpointTests : IDisposable
 {
     private static readonly ReplicaSettings Small = ReplicaSettings.Default with

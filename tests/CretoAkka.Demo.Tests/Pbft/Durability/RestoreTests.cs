@@ -5,7 +5,7 @@ using CretoAkka.Pbft.Tests.Support;
 
 namespace CretoAkka.Pbft.Tests.Durability;
 
-/// <summary>Votes are on disk before they are sent, and what comes back from disk keeps to them.</summary>
+/// <summary>Votes are persisted before they are sent, and a restored replica never contradicts them.</summary>
 public sealed class RestoreTests : IDisposable
 {
     private readonly Bench _bench = new("node-3");
@@ -57,7 +57,7 @@ public sealed class RestoreTests : IDisposable
         var other = _bench.PrePrepare(1, _bench.Put("a", "2", client: "client-2"));
         Assert.NotNull(_bench.Refuses(other, RejectReason.Equivocation, verifications: 1).Conflicting);
         _bench.Refuses(_bench.PrePrepare(1, _request), RejectReason.Duplicate);
-        // The vote itself goes out again to who lacks it, and counts.
+        // The restored vote is resent to a replica that lacks it, and still counts towards the quorum.
         Assert.Single(_bench.Deliver(_bench.Status("node-4", 0)).Sent<Prepare>("node-4"));
         Assert.Equal([MessageKind.Commit], _bench.Deliver(_bench.Prepare("node-2", 1, _request)).Broadcasts());
     }

@@ -6,7 +6,7 @@ using CretoAkka.Pbft.Tests.Support;
 
 namespace CretoAkka.Pbft.Tests.Durability;
 
-/// <summary>What is on a replica's disk is what the first release wrote, so that each reads the other's.</summary>
+/// <summary>The storage format matches the first release, so each version reads the other's data.</summary>
 public class StoredFormatTests
 {
     private static readonly SignedMessage Request =

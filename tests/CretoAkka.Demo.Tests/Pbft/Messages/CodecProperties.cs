@@ -28,7 +28,7 @@ public class CodecProperties
         },
         iter: RandomRuns.Of(20_000));
 
-    // If damaged bytes are a message still, they must be the one and only form of that message.
+    // If damaged bytes still decode, they must be the canonical encoding of the decoded message.
     [Fact]
     [Trait("Category", "Long")]
     public void Damage_is_refused_or_gives_another_message_in_its_only_form() => MessageGen.Damaged.Seeded().Sample(

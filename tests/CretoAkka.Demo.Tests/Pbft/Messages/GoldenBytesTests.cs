@@ -3,7 +3,7 @@ using CretoAkka.Pbft.Tests.Support;
 
 namespace CretoAkka.Pbft.Tests.Messages;
 
-/// <summary>The bytes of the kinds that move views, checkpoints and states, written down once and for all.</summary>
+/// <summary>Pins the encoding of view change, checkpoint and state transfer messages.</summary>
 public class GoldenBytesTests
 {
     private const string Empty = "E3B0C44298FC1C149AFBF4C8996FB92427AE41E4649B934CA495991B7852B855";
@@ -11,7 +11,7 @@ public class GoldenBytesTests
     private const string One = "0000000000000001";
     private const string Two = "0000000000000002";
 
-    // Two signatures: of the first replica, one byte, and of the third, two bytes.
+    // Two signatures: one byte from the first replica, and two bytes from the third.
     private const string Vouchers = "0002" + "00" + "0001" + "AA" + "02" + "0002" + "BBCC";
 
     private static readonly Digest OfNothing = Digest.Of([]);

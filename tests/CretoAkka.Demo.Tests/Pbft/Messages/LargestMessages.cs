@@ -15,9 +15,7 @@ internal static class LargestMessages
     private static readonly SignedMessage Request = Sign(RequestOf(MessageLimits.Operation));
     private static readonly Batch Batch = FullBatch();
 
-    /// <summary>
-    /// Those of a kind: more than one where their size decides in which class they are sent.
-    /// </summary>
+    /// <summary>Returns the largest messages of a kind: several, if the size determines the message class.</summary>
     public static IReadOnlyList<SignedMessage> Of(MessageKind kind) => kind switch
     {
         MessageKind.Request => [Request],
@@ -51,7 +49,7 @@ internal static class LargestMessages
 
     private static Request RequestOf(int operation) => new(Signer.Id, 1, Block(operation));
 
-    // The second request takes exactly what the first one left.
+    // The second request exactly fills the rest of the batch.
     private static Batch FullBatch()
     {
         var around = Request.Encoded.Length - MessageLimits.Operation;
@@ -70,7 +68,7 @@ internal static class LargestMessages
     private static ValueList<NewViewVote> Votes() =>
         [.. Enumerable.Range(0, MessageLimits.Replicas).Select(i => new NewViewVote((byte)i, Any))];
 
-    // A larger group has a smaller window, so the largest one is not that of the largest group.
+    // A larger group has a smaller window, so the largest group does not have the largest VIEW-CHANGE.
     private static SignedMessage LargestViewChange() => Enumerable
         .Range(ReplicaGroup.Least, MessageLimits.Replicas - ReplicaGroup.Least + 1)
         .Select(size => ViewChangeIn(new([.. Enumerable.Range(0, size).Select(NameOf)])))

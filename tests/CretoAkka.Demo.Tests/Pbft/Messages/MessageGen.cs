@@ -4,7 +4,7 @@ using CsCheck;
 
 namespace CretoAkka.Pbft.Tests.Messages;
 
-/// <summary>Any message, small or at its bounds.</summary>
+/// <summary>Generates arbitrary messages, both small and at their size limits.</summary>
 internal static class MessageGen
 {
     private static readonly Gen<string> Id =
@@ -110,7 +110,7 @@ internal static class MessageGen
 
     public static readonly Gen<SignedMessage> Signed = Any.Select(Sign);
 
-    /// <summary>Bytes that were a message until somebody changed, cut or lengthened them.</summary>
+    /// <summary>Encoded messages that were altered, truncated or extended.</summary>
     public static readonly Gen<byte[]> Damaged = Gen.Select(
         Signed, Gen.Int[0, 65_535], Gen.Byte, Gen.Int[0, 3], (message, at, value, how) =>
         {

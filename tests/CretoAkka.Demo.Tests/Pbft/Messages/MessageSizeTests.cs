@@ -5,11 +5,11 @@ using CsCheck;
 namespace CretoAkka.Pbft.Tests.Messages;
 
 /// <summary>
-/// No message is larger than links take of its class. A link that refuses one leaves its peer without it for ever.
+/// Every message fits the link's size limit for its class. A larger message would never reach the peer.
 /// </summary>
 public class MessageSizeTests
 {
-    // What links of the first release take behind all others, less what a session may put around it.
+    // The first release's size limit for bulk messages, minus the session overhead.
     private const int Bulk = (16 * 1024) - 256;
 
     public static TheoryData<MessageKind> Kinds => [.. Enum.GetValues<MessageKind>()];

@@ -59,7 +59,7 @@ public sealed class AgreementTests : IDisposable
     [Fact]
     public void A_backup_of_four_verifies_five_signatures_for_a_sequence_number()
     {
-        // The proposal, the client's, one prepare and two commits.
+        // The proposal, the client's request, one prepare and two commits.
         _backup.Agree(1, _backup.Put("a", "1"));
         Assert.Equal(5, _backup.Verifier.Calls);
     }

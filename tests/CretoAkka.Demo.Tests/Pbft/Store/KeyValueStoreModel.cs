@@ -4,7 +4,7 @@ using CsCheck;
 
 namespace CretoAkka.Pbft.Tests.Store;
 
-/// <summary>The dumb twin: a list of all writes, read backwards.</summary>
+/// <summary>Compares the store with a reference model: a list of all writes, searched backwards.</summary>
 public class KeyValueStoreModel
 {
     private sealed class Twin

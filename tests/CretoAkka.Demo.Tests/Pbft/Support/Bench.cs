@@ -7,7 +7,7 @@ using CretoAkka.Pbft.Store;
 
 namespace CretoAkka.Pbft.Tests.Support;
 
-/// <summary>One replica, and the keys of everybody around it: says anything as anyone, with real signatures.</summary>
+/// <summary>One replica under test, with the keys to sign any message as any replica or client.</summary>
 internal sealed class Bench : IDisposable
 {
     private readonly Dictionary<string, Ed25519Signer> _signers;
@@ -23,7 +23,7 @@ internal sealed class Bench : IDisposable
         Replica = new(Group, _settings, _signers[self], Verifier, Store);
     }
 
-    /// <summary>A crash, and a new life from the disk.</summary>
+    /// <summary>Simulates a crash, and restores the replica from its disk.</summary>
     public void Restart(IEnumerable<DurableRecord>? records = null)
     {
         Store = new();
@@ -70,7 +70,7 @@ internal sealed class Bench : IDisposable
     public SignedMessage Status(string replica, long executed, params SlotProgress[] progress) =>
         Say(new Status(replica, 0, true, 0, executed, Bytes.Of([.. progress.Select(p => (byte)p)])));
 
-    /// <summary>Another message under a signature that was made for this one.</summary>
+    /// <summary>Returns the message with an invalid signature.</summary>
     public SignedMessage Forge(ProtocolMessage message)
     {
         var frame = Say(message).Encoded.Span.ToArray();
@@ -79,10 +79,10 @@ internal sealed class Bench : IDisposable
         return forged;
     }
 
-    /// <summary>What the replica wrote.</summary>
+    /// <summary>The records that the replica has persisted.</summary>
     public DurableState Disk { get; } = new();
 
-    /// <summary>What it wants, but for what it wants to write: that is on the disk.</summary>
+    /// <summary>Steps the replica, writes its records to the disk, and returns its other outputs.</summary>
     public IReadOnlyList<ReplicaOutput> Step(ReplicaInput input)
     {
         var outputs = Replica.Step(input, Now);
@@ -96,7 +96,7 @@ internal sealed class Bench : IDisposable
     public IReadOnlyList<ReplicaOutput> Deliver(params SignedMessage[] messages) =>
         [.. messages.SelectMany(Deliver)];
 
-    /// <summary>Delivers what must be refused, after exactly so many verifications.</summary>
+    /// <summary>Asserts that a message is rejected after exactly the given number of signature checks.</summary>
     public ReplicaOutput.Rejected Refuses(SignedMessage message, RejectReason reason, int verifications = 0)
     {
         var before = Verifier.Calls;
@@ -112,7 +112,9 @@ internal sealed class Bench : IDisposable
         return Step(ReplicaInput.Tick.Instance);
     }
 
-    /// <summary>Everything that makes a backup of four execute a request at a place.</summary>
+    /// <summary>
+    /// Delivers the messages that make a backup in a group of four execute a request at a sequence number.
+    /// </summary>
     public IReadOnlyList<ReplicaOutput> Agree(long sequence, SignedMessage request) => Deliver(
         PrePrepare(sequence, request),
         Prepare("node-3", sequence, request),

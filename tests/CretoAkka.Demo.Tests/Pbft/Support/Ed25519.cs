@@ -4,7 +4,7 @@ using NSec.Cryptography;
 
 namespace CretoAkka.Pbft.Tests.Support;
 
-/// <summary>Real signatures with keys that follow from the name, so that a failing test fails again.</summary>
+/// <summary>Real signatures with keys derived from the name, so that failures are reproducible.</summary>
 internal sealed class Ed25519Signer : ISigner, IDisposable
 {
     private readonly Key _key;
@@ -33,7 +33,7 @@ internal sealed class Ed25519Verifier(IEnumerable<Ed25519Signer> known) : IVerif
         _keys.TryGetValue(signer, out var key) && SignatureAlgorithm.Ed25519.Verify(key, message, signature);
 }
 
-/// <summary>Counts what reaches the costly step.</summary>
+/// <summary>Counts signature verifications, which are the expensive step.</summary>
 internal sealed class CountingVerifier(IVerifier inner) : IVerifier
 {
     public int Calls { get; private set; }

@@ -3,7 +3,7 @@ using CretoAkka.Pbft.Replication;
 
 namespace CretoAkka.Pbft.Tests.Support;
 
-/// <summary>What a bench says around a change of view.</summary>
+/// <summary>Helpers for view change tests.</summary>
 internal static class ViewChangeBench
 {
     private static readonly string[] Names = ["node-1", "node-2", "node-3", "node-4"];
@@ -32,7 +32,7 @@ internal static class ViewChangeBench
         new(sequence, state, bench.Vouchers((signers.Length > 0 ? signers : ["node-1", "node-3", "node-4"])
             .Select(name => bench.Say(new Checkpoint(name, sequence, state)))));
 
-    /// <summary>Lets time pass, a tick each tenth of a second.</summary>
+    /// <summary>Advances time, with a tick every 100 ms.</summary>
     public static IReadOnlyList<ReplicaOutput> Wait(this Bench bench, TimeSpan time)
     {
         var outputs = new List<ReplicaOutput>();

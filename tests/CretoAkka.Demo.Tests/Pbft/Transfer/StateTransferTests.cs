@@ -3,7 +3,7 @@ using CretoAkka.Pbft.Transfer;
 
 namespace CretoAkka.Pbft.Tests.Transfer;
 
-/// <summary>Whom replica 3 of four asks for the parts of a state, and what it keeps of what comes.</summary>
+/// <summary>Which peers replica 3 of four asks for the parts of a state, and which replies it keeps.</summary>
 public class StateTransferTests
 {
     private const int Self = 3;

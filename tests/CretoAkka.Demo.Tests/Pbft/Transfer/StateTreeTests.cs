@@ -3,10 +3,10 @@ using CretoAkka.Pbft.Transfer;
 
 namespace CretoAkka.Pbft.Tests.Transfer;
 
-/// <summary>A state in parts, and back, with or without an earlier one beside it.</summary>
+/// <summary>Splits a state into parts and reassembles it, with or without an earlier state to reuse.</summary>
 public class StateTreeTests
 {
-    // A quorum signs them for its checkpoints, and they are on disks.
+    // These digests must not change: they are signed in checkpoints and stored on disk.
     [Theory]
     [InlineData(0, "6e340b9cffb37a989ca544e6bb780a2c78901d3fb33738768511a30617afa01d")]
     [InlineData(16_383, "1b3d15d5f4d88c445487e787b86482ce1b34a85e3b0e88c5085820e67b7107d9")]
@@ -71,7 +71,7 @@ public class StateTreeTests
         Assert.InRange(AssertCompletes(assembly, tree), 2, 5);
     }
 
-    // As a store does: a client's last result grows, a value is added, another is replaced.
+    // Typical changes to a store: a client's last result grows, a value is added, another is replaced.
     [Fact]
     public void Only_changed_parts_of_a_later_state_are_fetched_and_shifted_parts_are_reused()
     {

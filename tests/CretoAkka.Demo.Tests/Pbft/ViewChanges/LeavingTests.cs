@@ -5,7 +5,7 @@ using CretoAkka.Pbft.Tests.Support;
 
 namespace CretoAkka.Pbft.Tests.ViewChanges;
 
-/// <summary>When a replica gives a primary up. It is node-3 of four; T is a second.</summary>
+/// <summary>When a replica starts a view change. It is node-3 of four, with a view timeout of 1 s.</summary>
 public sealed class LeavingTests : IDisposable
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
@@ -94,7 +94,7 @@ public sealed class LeavingTests : IDisposable
             _bench.Deliver(_bench.ViewChange("node-1", view), _bench.ViewChange("node-4", view));
             _bench.Now += _bench.Replica.ViewTimeout - (0.1 * Second);
             Assert.Empty(_bench.Step(ReplicaInput.Tick.Instance).OfType<ReplicaOutput.ViewChangeStarted>());
-            // A view that it would open itself is passed over, with the others.
+            // Follow the other replicas past any view in which this replica would be the primary.
             if (_bench.Group.PrimaryOf(view + 1) == _bench.Self)
                 _bench.Deliver(_bench.ViewChange("node-1", view + 2), _bench.ViewChange("node-4", view + 2));
             else

@@ -150,7 +150,7 @@ public sealed class NewViewTests : IDisposable
         Assert.Equal(0, _bench.Replica.View);
 
         Assert.Contains(new ReplicaOutput.ViewEntered(1, "node-2"), _bench.Deliver(changes[1], changes[2]));
-        // And whoever asks us gets it from us.
+        // The replica now serves these view changes to peers that ask for them.
         var asks = _bench.Say(new FetchByDigest("node-4", [changes[0].ComputeDigest()]));
         Assert.Equal([changes[0].Message], _bench.Deliver(asks).Sent<ProtocolMessage>("node-4"));
     }

@@ -41,7 +41,7 @@ public sealed class CircuitLinksTests : IAsyncLifetime
     {
         var links = Join(out var circuits);
 
-        // On a busy machine this process may pause during a call, which then counts as neither (D20).
+        // On a busy machine this process may pause during a call, which is then neither a success nor a failure (D20).
         while (Outcomes(circuits) == (0, 0))
             Assert.False(await links.CallAsync("node-1", Request));
 
@@ -90,7 +90,7 @@ public sealed class CircuitLinksTests : IAsyncLifetime
     private static (long Successes, long Failures) Outcomes(PeerCircuits circuits) =>
         (circuits.GetStats("node-1").Successes, circuits.GetStats("node-1").Failures);
 
-    // Without sessions, so that nothing but calls has outcomes.
+    // Sessions are off, so that only calls record outcomes.
     private static ExtendedActorSystem Start(string name) => (ExtendedActorSystem)ActorSystem.Create(
         name,
         ConfigurationFactory.ParseString("""

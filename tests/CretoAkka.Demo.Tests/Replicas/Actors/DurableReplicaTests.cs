@@ -12,7 +12,7 @@ using CretoAkka.Replicas.Tests.Storage;
 
 namespace CretoAkka.Replicas.Tests.Actors;
 
-/// <summary>The primary of four with a store, by itself.</summary>
+/// <summary>The primary of a group of four, with a durable store and no running peers.</summary>
 public sealed class DurableReplicaTests : IAsyncLifetime
 {
     private const string Name = "node-1";

@@ -32,7 +32,7 @@ public sealed class EvidenceTests : IAsyncDisposable
         _replicas.Tell("node-1", Vote("node-4", "one"));
         _replicas.Tell("node-1", Forged(Vote("node-4", "another")));
 
-        await _replicas.StatusAsync("node-1"); // behind both
+        await _replicas.StatusAsync("node-1"); // Waits until both votes are handled.
         Assert.Empty(_replicas.Charged);
     }
 
@@ -53,7 +53,7 @@ public sealed class EvidenceTests : IAsyncDisposable
             new Request(client, 1, Bytes.Of([1, 2, 3])), _replicas.Keys.SignerOf(client));
         _replicas.Tell("node-1", Forged(request), provenBy: "node-2");
 
-        await _replicas.StatusAsync("node-1"); // behind it
+        await _replicas.StatusAsync("node-1"); // Waits until the request is handled.
         Assert.Empty(_replicas.Charged);
     }
 
@@ -64,7 +64,7 @@ public sealed class EvidenceTests : IAsyncDisposable
             new ViewChange("node-4", 1, StableProof.Beginning, default), _replicas.Keys.SignerOf("node-4"));
         _replicas.Tell("node-1", Forged(change), provenBy: "node-2");
 
-        await _replicas.StatusAsync("node-1"); // behind it
+        await _replicas.StatusAsync("node-1"); // Waits until the view change is handled.
         Assert.Empty(_replicas.Charged);
     }
 
@@ -78,7 +78,7 @@ public sealed class EvidenceTests : IAsyncDisposable
 
         var said = Assert.IsType<Akka.Event.Error>(errors.Receive(Await.Limit));
         Assert.StartsWith("node-4 and node-1 have different states ", $"{said.Message}", StringComparison.Ordinal);
-        await _replicas.StatusAsync("node-1"); // behind all
+        await _replicas.StatusAsync("node-1"); // Waits until all checkpoints are handled.
         _replicas.Fail("node-1", "the next");
         Assert.Equal("the next", $"{((Akka.Event.Error)errors.Receive(Await.Limit)).Message}");
         Assert.Empty(_replicas.Charged);

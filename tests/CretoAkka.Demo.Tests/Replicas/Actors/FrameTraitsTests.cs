@@ -4,7 +4,7 @@ using CretoAkka.Simulation.Nodes;
 
 namespace CretoAkka.Replicas.Tests.Actors;
 
-/// <summary>What may be done with a replica's messages while they wait.</summary>
+/// <summary>The traits that control how a replica's messages are queued.</summary>
 [Trait("Decision", "D15")]
 public class FrameTraitsTests
 {

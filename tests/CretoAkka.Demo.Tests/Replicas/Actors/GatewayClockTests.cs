@@ -64,7 +64,7 @@ public sealed class GatewayClockTests
         await system.Terminate();
     }
 
-    // Learns only while the first request is under way what the others have executed.
+    // A replica that learns what the others have executed only while the first request is pending.
     private sealed class LateReplica : ReceiveActor
     {
         public LateReplica(long last, TaskCompletionSource<long> later) => Receive<ReplicaProtocol.Submit>(submit =>

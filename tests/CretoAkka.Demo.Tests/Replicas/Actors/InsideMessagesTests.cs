@@ -4,7 +4,7 @@ using CretoAkka.Replicas.Actors;
 
 namespace CretoAkka.Replicas.Tests.Actors;
 
-/// <summary>A node that is not trusted may make any type of ours, by Akka's catch-all serializer.</summary>
+/// <summary>An untrusted node can instantiate any of our types through Akka's fallback serializer.</summary>
 [Trait("Decision", "D18")]
 public sealed class InsideMessagesTests
 {
@@ -12,7 +12,7 @@ public sealed class InsideMessagesTests
         .. new[] { typeof(ReplicaProtocol), typeof(GatewayProtocol) }.SelectMany(type => type.GetNestedTypes()),
         .. new[] { typeof(ReplicaActor), typeof(GatewayActor), typeof(NextKinds) }
             .SelectMany(type => type.GetNestedTypes(BindingFlags.NonPublic))
-            .Where(type => !type.Name.StartsWith('<') && type.Name != "Outstanding")]; // What an actor keeps.
+            .Where(type => !type.Name.StartsWith('<') && type.Name != "Outstanding")]; // State, not a message.
 
     [Theory]
     [MemberData(nameof(Told))]

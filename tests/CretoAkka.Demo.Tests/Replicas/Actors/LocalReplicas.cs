@@ -13,7 +13,7 @@ using CretoAkka.Replicas.Signing;
 namespace CretoAkka.Replicas.Tests.Actors;
 
 /// <summary>
-/// Four replicas with their gateways in actor systems without a network: messages are handed over, or dropped.
+/// Four replicas and their gateways, in actor systems without a network. Messages are passed directly or dropped.
 /// </summary>
 internal sealed class LocalReplicas : IAsyncDisposable
 {
@@ -35,52 +35,52 @@ internal sealed class LocalReplicas : IAsyncDisposable
 
     public Ledger Ledger { get; } = new();
 
-    /// <summary>Who charged whom.</summary>
+    /// <summary>The evidence that replicas have reported against each other.</summary>
     public ConcurrentQueue<(string By, string Whom, EvidenceKind Kind)> Charged { get; } = [];
 
-    /// <summary>What was sent to one alone.</summary>
+    /// <summary>The messages sent to a single replica.</summary>
     public ConcurrentQueue<(string From, string To, MessageKind Kind)> Sent { get; } = [];
 
-    /// <summary>What whose links were told that nobody needs.</summary>
+    /// <summary>The watermarks that each replica has given its links.</summary>
     public ConcurrentQueue<(string By, string Lane, long Instance)> Watermarks { get; } = [];
 
     public Dictionary<string, Gateway> Gateways { get; } = [];
 
-    /// <summary>From now on messages of other replicas do not arrive there.</summary>
+    /// <summary>Drops all further messages from other replicas to this replica.</summary>
     public void Deafen(string replica)
     {
         lock (_deaf)
             _deaf.Add(replica);
     }
 
-    /// <summary>Hands a replica whatever it may get from the network.</summary>
+    /// <summary>Delivers a message to a replica as if it came from the network.</summary>
     public void Tell(string replica, SignedMessage message) =>
         Tell(replica, message, provenBy: null);
 
-    /// <summary>Hands it over as from a replica that has proven itself by its session.</summary>
+    /// <summary>Delivers a message as if it came over the authenticated session of another replica.</summary>
     public void Tell(string replica, SignedMessage message, string? provenBy) => _replicas[replica].Tell(
         new ProtocolFrame(message.Encoded.Span.ToArray()), provenBy is null ? ActorRefs.NoSender : _replicas[provenBy]);
 
-    /// <summary>A node's circuits tell it that a peer is back.</summary>
+    /// <summary>Tells a replica that a peer has recovered, as its circuits would.</summary>
     public void Recover(string replica, string peer) =>
         _systems[replica].EventStream.Publish(new CircuitProtocol.PeerRecovered(peer));
 
-    /// <summary>Whose links were told who leads which view.</summary>
+    /// <summary>The primaries and views that each replica has reported to its links.</summary>
     public ConcurrentQueue<(string By, string Primary, long View)> Primaries { get; } = [];
 
-    /// <summary>A node's circuits advise that the primary of a view has failed.</summary>
+    /// <summary>Tells a replica that the primary of a view is suspected, as its circuits would.</summary>
     public void Suspect(string replica, string primary, long view) =>
         _systems[replica].EventStream.Publish(new QuorumProtocol.PrimarySuspected(primary, view));
 
-    /// <summary>A node's circuits say that a message of its replica does not reach a peer.</summary>
+    /// <summary>Tells a replica that its message to a peer was refused, as its circuits would.</summary>
     public void Refuse(string replica, string peer, SignedMessage message, string reason) =>
         _systems[replica].EventStream.Publish(new CircuitProtocol.MessageRefused(
             peer, new ProtocolFrame(message.Encoded.Span.ToArray()), reason));
 
-    /// <summary>From now on what a node logs as an error is received there.</summary>
+    /// <summary>Returns an inbox for the errors that a node logs from now on.</summary>
     public Inbox Errors(string replica) => Logged<Akka.Event.Error>(replica);
 
-    /// <summary>From now on what a node logs as a warning is received there.</summary>
+    /// <summary>Returns an inbox for the warnings that a node logs from now on.</summary>
     public Inbox Warnings(string replica) => Logged<Akka.Event.Warning>(replica);
 
     private Inbox Logged<T>(string replica)
@@ -91,7 +91,7 @@ internal sealed class LocalReplicas : IAsyncDisposable
         return inbox;
     }
 
-    /// <summary>Something else of a node logs an error.</summary>
+    /// <summary>Logs an unrelated error on a node.</summary>
     public void Fail(string replica, string what) =>
         _systems[replica].EventStream.Publish(new Akka.Event.Error(null, "test", GetType(), what));
 

@@ -4,7 +4,6 @@ using CretoAkka.Replicas.Actors;
 
 namespace CretoAkka.Replicas.Tests.Actors;
 
-/// <summary>What a replica cannot send is in its log.</summary>
 public sealed class RefusedMessageTests
 {
     [Fact]
@@ -12,7 +11,7 @@ public sealed class RefusedMessageTests
     {
         await using var replicas = new LocalReplicas(new GatewaySettings());
         var warnings = replicas.Warnings("node-1");
-        await replicas.StatusAsync("node-1"); // It has started.
+        await replicas.StatusAsync("node-1"); // Waits until the replica has started.
         var part = SignedMessage.Sign(new StateChunk("node-1", Bytes.Of([1])), replicas.Keys.SignerOf("node-1"));
 
         replicas.Refuse("node-1", "node-4", part, "17000 bytes are too many.");

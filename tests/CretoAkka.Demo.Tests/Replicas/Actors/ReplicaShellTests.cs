@@ -5,7 +5,7 @@ using CretoAkka.Replicas.Actors;
 
 namespace CretoAkka.Replicas.Tests.Actors;
 
-/// <summary>What the circuits tell a replica, and the replica its circuits.</summary>
+/// <summary>The interaction between a replica and its circuits.</summary>
 [Trait("Category", "Long")]
 public sealed class ReplicaShellTests : IAsyncDisposable
 {
@@ -16,11 +16,11 @@ public sealed class ReplicaShellTests : IAsyncDisposable
     [Fact]
     public async Task A_peer_that_is_back_is_sent_one_status()
     {
-        await _replicas.StatusAsync("node-2"); // it has started, and listens
+        await _replicas.StatusAsync("node-2"); // Waits until the replica has subscribed to events.
         _replicas.Recover("node-2", "node-3");
 
         await Await.ThatAsync(() => !_replicas.Sent.IsEmpty, "something is sent");
-        await _replicas.StatusAsync("node-2"); // behind it
+        await _replicas.StatusAsync("node-2"); // Waits until the event is handled.
         Assert.Equal([("node-2", "node-3", MessageKind.Status)], _replicas.Sent);
     }
 
@@ -42,7 +42,7 @@ public sealed class ReplicaShellTests : IAsyncDisposable
     public async Task A_primary_that_the_circuits_suspect_is_replaced_and_the_links_learn_of_the_next_one()
     {
         foreach (var name in _replicas.Group.Replicas)
-            await _replicas.StatusAsync(name); // it has started, and listens
+            await _replicas.StatusAsync(name); // Waits until the replica has subscribed to events.
         Assert.Equal(
             _replicas.Group.Replicas.Select(name => (name, "node-1", 0L)), _replicas.Primaries.OrderBy(p => p.By));
 
@@ -58,7 +58,7 @@ public sealed class ReplicaShellTests : IAsyncDisposable
     {
         await using var replicas = new LocalReplicas(
             new GatewaySettings { RetryInterval = TimeSpan.FromHours(1), Timeout = TimeSpan.FromHours(1) });
-        await replicas.StatusAsync("node-2"); // it has started, and listens
+        await replicas.StatusAsync("node-2"); // Waits until the replica has subscribed to events.
         replicas.Deafen("node-2");
         var unheard = replicas.Gateways["node-2"].PutAsync("a", default, CancellationToken.None);
         await Await.ThatAsync(

@@ -10,7 +10,7 @@ using CretoAkka.Replicas.Signing;
 
 namespace CretoAkka.Replicas.Tests.Actors;
 
-/// <summary>A client's request at a backup: the primary is called, and only then, if it must be, all are told.</summary>
+/// <summary>A backup first calls the primary with a client's request, and broadcasts it only if necessary.</summary>
 public sealed class RequestCallTests : IAsyncLifetime
 {
     private const string Client = "node-2/0";
@@ -27,7 +27,7 @@ public sealed class RequestCallTests : IAsyncLifetime
     {
         _keys = new Keyring(_group.Replicas.Append(Client).Append(Elsewhere));
         _request = SignedMessage.Sign(new Request(Client, 1, default), _keys.SignerOf(Client));
-        // Its timer is not to give the primary up while a slow machine does something else.
+        // The view timer must not expire, even on a slow machine.
         var settings = ReplicaSettings.Default with { ViewTimeout = TimeSpan.FromHours(1), StatusInterval = TimeSpan.FromHours(1) };
         _backup = _system.ActorOf(ReplicaActor.Props(
             () => new ReplicaLife(new Replica(_group, settings, _keys.SignerOf("node-2"), _keys, new KeyValueStore())),

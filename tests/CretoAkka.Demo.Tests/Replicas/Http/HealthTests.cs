@@ -6,13 +6,13 @@ using CretoAkka.Node.Tests.Demo;
 
 namespace CretoAkka.Replicas.Tests.Http;
 
-/// <summary>What four real nodes say of their health over HTTP.</summary>
+/// <summary>The HTTP health endpoints of four real nodes.</summary>
 [Collection("process")]
 [Trait("Category", "Long")]
 public sealed class HealthTests(RunningNodes nodes) : IClassFixture<RunningNodes>, IAsyncLifetime
 {
     /// <summary>Waits until the nodes have recovered from the previous test, or have found each other.</summary>
-    /// <remarks>A new circuit is closed before its peer has answered, so closed circuits alone do not show that.</remarks>
+    /// <remarks>Closed circuits alone do not prove that: a new circuit is closed before its peer answers.</remarks>
     public async Task InitializeAsync()
     {
         await Await.ThatAsync(
@@ -108,7 +108,7 @@ public sealed class HealthTests(RunningNodes nodes) : IClassFixture<RunningNodes
             await ReadyAsync(node.Name, ready: true);
     }
 
-    // Without its votes it is ready once it votes again: the others have to go on until then.
+    // A replica that lost its data is ready once it votes again. The others must keep committing until then.
     private async Task RecoverAsync(string node)
     {
         await Await.ThatAsync(() => WhyNotReady(node).StartsWith("node-4 has lost its data", StringComparison.Ordinal),

@@ -2,7 +2,7 @@ using CretoAkka.Node.Tests.Demo;
 
 namespace CretoAkka.Replicas.Tests.Http;
 
-/// <summary>What four real nodes, with traffic, give to Prometheus.</summary>
+/// <summary>The Prometheus metrics of four real nodes under traffic.</summary>
 [Collection("process")]
 [Trait("Decision", "D22")]
 public sealed class MetricsTests(RunningNodes nodes) : IClassFixture<RunningNodes>, IAsyncLifetime

@@ -97,17 +97,17 @@ public sealed class NodeSystemTests : IDisposable
 
         while (!$"{warnings.Receive(Await.Limit)}".Contains("serializer 1 ", StringComparison.Ordinal))
         {
-            // Of one connection it is the last.
+            // The connection keeps order, so the warning about Last shows that the earlier messages have arrived.
         }
         Assert.NotNull(await node.StatusAsync());
         Assert.False(node.ActorEnded.IsCompleted);
         await other.Terminate();
     }
 
-    // By Akka's catch-all serializer.
+    // Serialized by Akka's fallback serializer.
     private sealed record Last;
 
-    // Nobody listens there any more, and its registry is nobody's.
+    // Starting a new node shows that the port and the registry were released.
     private async Task BeginsInTheEndAsync()
     {
         await Await.ThatAsync(() => !Listens(_spec.Listen.Port), "the port is left");
@@ -128,7 +128,7 @@ public sealed class NodeSystemTests : IDisposable
         }
     }
 
-    // Signs for nobody: clients of the node are asked for once everything else is there.
+    // Has no signers. This makes startup fail late, because the signers of the node's clients are requested last.
     private sealed class Keyless(Keyring keys) : INodeKeys
     {
         public Pbft.Signing.ISigner SignerOf(string id) => throw new NotSupportedException(id);

@@ -6,7 +6,7 @@ using CretoAkka.Replicas.Processes;
 
 namespace CretoAkka.Replicas.Tests.Processes;
 
-/// <summary>The file of a replica changes while it runs.</summary>
+/// <summary>The configuration file changes while the replica runs.</summary>
 [Trait("Decision", "D21")]
 [Trait("Category", "Long")]
 public sealed class FollowedFileTests : IAsyncLifetime

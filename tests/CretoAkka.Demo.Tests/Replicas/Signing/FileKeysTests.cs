@@ -20,11 +20,11 @@ public sealed class FileKeysTests : IDisposable
 
     [Theory]
     [InlineData("node-1", "node-1", true)]
-    [InlineData("node-1", "node-1/15", true)] // a client that it speaks for
+    [InlineData("node-1", "node-1/15", true)] // one of the node's own clients
     [InlineData("client", "client/63", true)]
     [InlineData("node-1", "node-2", false)]
     [InlineData("node-1", "client/0", false)]
-    [InlineData("node-1", "node-1/16", false)] // as many as are agreed
+    [InlineData("node-1", "node-1/16", false)] // beyond the agreed number of clients
     [InlineData("client", "client/64", false)]
     [InlineData("node-1", "stranger", false)]
     public void A_signature_is_valid_only_for_names_that_its_key_may_sign_for(string owner, string id, bool believed)

@@ -2,7 +2,7 @@ using CretoAkka.Replicas.Storage;
 
 namespace CretoAkka.Replicas.Tests.Storage;
 
-/// <summary>The rows of a checkpoint are its bytes in order, and few of them change with few of its bytes.</summary>
+/// <summary>A checkpoint's rows hold its bytes in order, and a small change rewrites only a few rows.</summary>
 [Trait("Category", "Long")]
 public sealed class CheckpointPartsTests
 {
@@ -39,7 +39,7 @@ public sealed class CheckpointPartsTests
         for (var write = 0; write < 10; write++)
         {
             var at = random.Next(size);
-            // The first bytes are the checkpoint's place and its proof.
+            // The first bytes are the checkpoint's sequence number and its proof.
             content = [.. Content(random, 400), .. content[400..at], .. Content(random, 100), .. content[at..]];
             most = Math.Max(most, Store(content));
         }

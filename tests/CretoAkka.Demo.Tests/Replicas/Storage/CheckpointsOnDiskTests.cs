@@ -7,7 +7,7 @@ using Microsoft.Data.Sqlite;
 namespace CretoAkka.Replicas.Tests.Storage;
 
 /// <summary>
-/// A checkpoint costs what has changed, is there as a whole or not at all, and the first release reads it and is read.
+/// Checkpoints are written incrementally and atomically, and are compatible with the first release in both directions.
 /// </summary>
 [Trait("Category", "Long")]
 public sealed class CheckpointsOnDiskTests : IDisposable
@@ -174,7 +174,7 @@ public sealed class CheckpointsOnDiskTests : IDisposable
         return content;
     }
 
-    /// <summary>What the first release does with a store: its own statements, which must not change.</summary>
+    /// <summary>The SQL statements of the first release. Do not change them.</summary>
     private static class FirstRelease
     {
         public static void Make(SqliteConnection connection) => Run(connection, """

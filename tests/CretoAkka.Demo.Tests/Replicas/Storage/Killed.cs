@@ -2,7 +2,7 @@ using CretoAkka.Replicas.Storage;
 
 namespace CretoAkka.Replicas.Tests.Storage;
 
-/// <summary>A store as a process leaves it that is killed: with its write-ahead log beside it.</summary>
+/// <summary>A store as a killed process leaves it, with its write-ahead log still present.</summary>
 internal static class Killed
 {
     /// <summary>Copies a store that is open.</summary>
@@ -12,7 +12,7 @@ internal static class Killed
         File.Copy(WriteAheadLog.Of(from), WriteAheadLog.Of(to), overwrite: true);
     }
 
-    /// <summary>Puts a copy where another store is.</summary>
+    /// <summary>Replaces a store with a copy.</summary>
     public static void Move(string from, string to)
     {
         File.Move(from, to, overwrite: true);

@@ -6,7 +6,7 @@ using Microsoft.Data.Sqlite;
 
 namespace CretoAkka.Replicas.Tests.Storage;
 
-/// <summary>A replica's store on a real disk: what is read is what was written, or nothing is.</summary>
+/// <summary>A replica's store on a real disk returns exactly the data that was written, or nothing.</summary>
 public sealed class ReplicaDiskTests : IDisposable
 {
     private static readonly DiskOwner Owner = new("node-1", new byte[32]);
@@ -79,7 +79,7 @@ public sealed class ReplicaDiskTests : IDisposable
             Assert.StartsWith($"the store {File} of node-1 is missing, though it has voted;", lost, Sentence);
             Assert.True(disk.Begin().HasLostItsVotes);
         }
-        // It ended before it wrote anything.
+        // The previous run ended before it wrote anything.
         using (var disk = Open(out var lost))
         {
             Assert.Null(lost);

@@ -4,7 +4,7 @@ using CretoAkka.Replicas.Storage;
 
 namespace CretoAkka.Replicas.Tests.Storage;
 
-/// <summary>What a replica's store says after its process was killed, its power failed, or its disk lied.</summary>
+/// <summary>Recovery of a replica's store after a killed process, a power failure or disk corruption.</summary>
 [Trait("Category", "Long")]
 public sealed class WriteAheadLogTests : IDisposable
 {
@@ -57,7 +57,7 @@ public sealed class WriteAheadLogTests : IDisposable
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)] // The log was used before: what is missing is not empty, but of older transactions.
+    [InlineData(true)] // The log is reused, so the missing pages hold data of older transactions.
     public void A_last_transaction_with_pages_missing_in_any_order_costs_no_replica_of_a_group_its_votes(bool used)
     {
         var random = new Random(2);
@@ -94,7 +94,7 @@ public sealed class WriteAheadLogTests : IDisposable
         Assert.Equal(Transactions, disk.Begin().Records.Count);
     }
 
-    // What of the last transaction did not reach the disk is what was there before.
+    // Sectors of the last transaction that did not reach the disk keep their old content.
     private static void LoseSectors(byte[] log, byte[] before, long from, Random random, int size)
     {
         for (var sector = from / size * size; sector < log.Length; sector += size)

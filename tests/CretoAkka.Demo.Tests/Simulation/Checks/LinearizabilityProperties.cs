@@ -14,7 +14,7 @@ public sealed class LinearizabilityProperties
     public void The_linearizability_check_agrees_with_an_exhaustive_search() =>
         Any.Array[1, 6].Seeded().Sample(operations => Linearizability.Holds(operations) == TryAll([.. operations], null));
 
-    // The dumb twin: every order that keeps to time, with and without what never ended.
+    // The reference model: tries every order consistent with real time, with and without unfinished operations.
     private static bool TryAll(List<Operation> left, string? value)
     {
         if (left.TrueForAll(o => o.Answered is null))

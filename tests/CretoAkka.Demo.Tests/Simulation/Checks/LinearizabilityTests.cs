@@ -39,7 +39,7 @@ public sealed class LinearizabilityTests
     public void An_unfinished_write_cannot_be_undone_once_it_was_read() => Assert.False(Linearizability.Holds(
         [Write("a", 0, 1), Lost("b", 2), Read("b", 3, 4), Read("a", 5, 6)]));
 
-    // One long operation spans all the others: the set of what has taken effect is then far from a row.
+    // One long operation spans all the others, so the linearized operations are not a prefix of the history.
     [Fact]
     public void An_operation_that_lasts_for_hundreds_of_others_is_no_obstacle()
     {

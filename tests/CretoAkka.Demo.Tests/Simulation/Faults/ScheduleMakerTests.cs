@@ -8,7 +8,7 @@ public sealed class ScheduleMakerTests
     // Wrong advice is only in the schedules of tests that ask for it.
     private static readonly FaultKind[] Kinds = [.. Enum.GetValues<FaultKind>().Except([FaultKind.Mislead])];
 
-    // These come and go in the one mode, and would break more than may be in the other.
+    // These faults are temporary in safety runs. In liveness runs they would break more replicas than allowed.
     private static readonly FaultKind[] OfSafetyAlone = [FaultKind.Partition, FaultKind.Tear, FaultKind.PauseClock];
 
     [Fact]
@@ -27,7 +27,7 @@ public sealed class ScheduleMakerTests
             schedule.Where(fault => fault.Kind == FaultKind.Wipe || fault.Kind.IsByzantine())
                 .SelectMany(fault => fault.Nodes).Distinct().Count(), 0, f));
 
-    // What is between everybody is slow or lossy, never cut: that breaks nobody.
+    // Network-wide faults delay or lose messages but never cut links, so they break no replica.
     [Theory]
     [InlineData(4, 1)]
     [InlineData(7, 2)]
@@ -43,7 +43,7 @@ public sealed class ScheduleMakerTests
         }
     }
 
-    // Some f nodes have a part in every fault.
+    // Whether there are f nodes such that every fault involves one of them.
     private static bool Breaks(IEnumerable<FaultEvent> faults, int replicas, int f)
     {
         var all = faults.ToList();

@@ -52,7 +52,7 @@ public sealed class FaultyGroupTests
         group.Wipe("node-2");
         var (replica, last) = (group["node-2"].Replica!, group.Ledger.Last);
 
-        // One peer can supply everything before a second peer has told its status.
+        // One peer can supply everything before a second peer has sent its status.
         group.RunUntil(() => replica.Executed == last && replica.ExecutedElsewhere == last, TimeSpan.FromSeconds(1));
         group.AssertConverges(TimeSpan.Zero);
     }

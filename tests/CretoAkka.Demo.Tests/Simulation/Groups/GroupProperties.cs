@@ -8,7 +8,10 @@ using SimulatedNode = CretoAkka.Simulation.Nodes.Node;
 
 namespace CretoAkka.Simulation.Tests.Groups;
 
-/// <summary>Random faults by a seed in the test's name. Afterwards every request is answered, and all replicas have one state.</summary>
+/// <summary>
+/// Injects random faults from the seed in the test's name. Afterwards every request is answered, and all replicas have
+/// the same state.
+/// </summary>
 [Trait("Category", "Long")]
 [Trait("Category", "CpuBound")]
 public sealed class GroupProperties(ITestOutputHelper output)
@@ -146,7 +149,8 @@ public sealed class GroupProperties(ITestOutputHelper output)
         Assert.DoesNotContain(group.Rejected, r => r is { Authenticated: true, Verdict: Verdict.Reject });
     }
 
-    // Above the sessions, which would hide both: 15 % of the messages are lost, and 15 % come again after the next one.
+    // Loses 15 % of the messages, and repeats 15 % after the next message. This happens above the sessions, which would
+    // hide both faults.
     private static SimulatedGroup Lossy(int n, int seed, ReplicaSettings settings)
     {
         const double share = 0.15;

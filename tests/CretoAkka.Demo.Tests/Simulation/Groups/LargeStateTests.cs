@@ -6,7 +6,9 @@ using static CretoAkka.Simulation.Tests.Groups.SimulatedGroup;
 
 namespace CretoAkka.Simulation.Tests.Groups;
 
-/// <summary>Replicas that are far behind, of a state in several parts: three values and three results of 8 KB.</summary>
+/// <summary>
+/// State transfer to lagging replicas when the state has several parts: three values and three results of 8 KB.
+/// </summary>
 [Trait("Category", "Long")]
 public sealed class LargeStateTests
 {

@@ -7,7 +7,9 @@ using static CretoAkka.Simulation.Tests.Groups.SimulatedGroup;
 
 namespace CretoAkka.Simulation.Tests.Groups;
 
-/// <summary>Replicas that come back: with their disk, without it, or far behind. K = 4 and L = 8.</summary>
+/// <summary>
+/// Replicas return with their disk, without it, or far behind. The checkpoint interval is 4, and the window is 8.
+/// </summary>
 public sealed class RecoveryTests
 {
     private static readonly TimeSpan Asking = TimeSpan.FromSeconds(1);

@@ -50,7 +50,7 @@ internal sealed class SimulatedGroup
 
     public SimulatedNode this[string id] => Nodes.Single(node => node.Id == id);
 
-    /// <summary>The replicas of the correct nodes that run.</summary>
+    /// <summary>The replicas of the running, correct nodes.</summary>
     public IEnumerable<Replica> Replicas => Nodes.Where(node => !_simulator.World.IsLying(node.Index)).Select(node => node.Replica).OfType<Replica>();
 
     public AgreementLedger Ledger => _simulator.World.Ledger;
@@ -67,7 +67,7 @@ internal sealed class SimulatedGroup
     /// <summary>Nodes that send and receive no message.</summary>
     public HashSet<string> CutOff { get; } = [];
 
-    /// <summary>By sender, receiver and content: which other messages of replicas are lost.</summary>
+    /// <summary>Decides by sender, receiver and content which other replica messages are lost.</summary>
     public Func<string, string, ProtocolMessage, bool> Lost { get; set; } = (_, _, _) => false;
 
     /// <summary>The messages of all replicas, lost ones too, once for each receiver.</summary>
@@ -75,10 +75,10 @@ internal sealed class SimulatedGroup
 
     public List<ReplicaOutput.Rejected> Rejected { get; } = [];
 
-    /// <summary>Lets every client send so many more requests, one after the other.</summary>
+    /// <summary>Lets every client send this many more requests, one after the other.</summary>
     public void Begin(int requests) => _requestsEach += requests;
 
-    /// <summary>The same, and asserts that all are answered in time.</summary>
+    /// <summary>Calls <see cref="Begin"/>, and asserts that all requests are answered in time.</summary>
     public void Perform(int requests, TimeSpan? limit = null)
     {
         Begin(requests);

@@ -3,7 +3,7 @@ using static CretoAkka.Simulation.Tests.Groups.SimulatedGroup;
 
 namespace CretoAkka.Simulation.Tests.Groups;
 
-/// <summary>Primaries that fail, as the clients see it.</summary>
+/// <summary>Primary failures, as the clients see them.</summary>
 public sealed class ViewChangeTests
 {
     [Theory]

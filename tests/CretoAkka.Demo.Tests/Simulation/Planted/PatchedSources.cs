@@ -28,11 +28,11 @@ internal static class PatchedSources
         new[] { "CretoAkka.Core", "CretoAkka.Pbft", "CretoAkka", "CretoAkka.Simulation" }
             .ToDictionary(name => name, name => new Lazy<CSharpCompilation>(() => Compile(name)));
 
-    /// <summary>Runs seeds with the bug; the answer is that of <c>Hunt.First</c>.</summary>
+    /// <summary>Runs seeds with the bug, and returns the result of <c>Hunt.First</c>.</summary>
     public static string? Hunt(PlantedBug bug, int replicas, int most) =>
         Call(bug, "First", bug.Liveness, replicas, bug.FirstRun, most);
 
-    /// <summary>Runs a scenario with the bug; the answer is that of <c>Hunt.In</c>.</summary>
+    /// <summary>Runs a scenario with the bug, and returns the result of <c>Hunt.In</c>.</summary>
     public static string? Run(PlantedBug bug, string scenario) => Call(bug, "In", scenario);
 
     private static string? Call(PlantedBug bug, string method, params object[] arguments)
@@ -96,7 +96,7 @@ internal static class PatchedSources
                 nullableContextOptions: NullableContextOptions.Enable));
     }
 
-    // What the build generated from .proto files, in the configuration that these tests were built in.
+    // The sources generated from .proto files, in the build configuration of these tests.
     private static IEnumerable<string> WireSources(string generated)
     {
         var output = new DirectoryInfo(AppContext.BaseDirectory.TrimEnd(Path.DirectorySeparatorChar));
@@ -104,7 +104,7 @@ internal static class PatchedSources
         return Directory.Exists(wire) ? Directory.EnumerateFiles(wire, "*.cs") : [];
     }
 
-    // Project files name the assemblies that see internal types, and the build makes attributes of that.
+    // Recreates the InternalsVisibleTo attributes that the build generates from the project file.
     private static string FriendsOf(string project) => string.Concat(
         Assembly.Load(project).GetCustomAttributes<InternalsVisibleToAttribute>().Select(friend =>
             $"[assembly: System.Runtime.CompilerServices.InternalsVisibleTo(\"{friend.AssemblyName}\")]\n"));
@@ -121,7 +121,7 @@ internal static class PatchedSources
         SourceText.From(text, Encoding.UTF8), CSharpParseOptions.Default.WithLanguageVersion(LanguageVersion.CSharp14),
         path);
 
-    // Not collectible, though it stays loaded: in code that was, the runtime once ended with an access violation.
+    // Deliberately not collectible: the runtime once crashed with an access violation in collectible code.
     private sealed class PatchedContext(string name, string project, Stream patched) : AssemblyLoadContext(name)
     {
         protected override Assembly? Load(AssemblyName assemblyName)

@@ -2,7 +2,7 @@ using Xunit.Abstractions;
 
 namespace CretoAkka.Simulation.Tests.Planted;
 
-/// <summary>Each bug is found within a hundred runs. Without one there is nothing to find.</summary>
+/// <summary>The simulator finds each planted bug within 100 runs, and finds nothing without a bug.</summary>
 [Trait("Category", "CpuBound")]
 public sealed class PlantedBugTests(ITestOutputHelper output)
 {

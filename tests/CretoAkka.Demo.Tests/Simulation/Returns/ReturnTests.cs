@@ -2,12 +2,12 @@ using CretoAkka.Simulation.Returns;
 
 namespace CretoAkka.Simulation.Tests.Returns;
 
-/// <summary>Members lose one of them, and get it back.</summary>
+/// <summary>A member of the group becomes unreachable, and then returns.</summary>
 [Trait("Decision", "D24")]
 [Trait("Category", "CpuBound")]
 public sealed class ReturnTests
 {
-    // The last turn comes 1.5 s after the first sign of the peer. The rest is for the probes themselves.
+    // The last member's turn to probe comes 1.5 s after the peer's first activity. The rest is time for the probes.
     private const double LongestReturn = 2;
 
     [Theory]

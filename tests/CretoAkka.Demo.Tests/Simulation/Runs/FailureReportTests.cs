@@ -7,7 +7,7 @@ namespace CretoAkka.Simulation.Tests.Runs;
 [Trait("Category", "CpuBound")]
 public sealed class FailureReportTests
 {
-    // Who never gives a primary up waits for ever for one that is gone: some run of a few has such a primary.
+    // Replicas that never change view wait forever for a failed primary. One of these seeds has such a primary.
     [Fact]
     public void A_failure_report_lists_the_shrunk_schedule()
     {

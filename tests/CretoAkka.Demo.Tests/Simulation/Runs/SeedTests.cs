@@ -13,7 +13,7 @@ public sealed class SeedTests(ITestOutputHelper output)
 {
     private static readonly ParallelOptions Processors = new() { MaxDegreeOfParallelism = Environment.ProcessorCount };
 
-    /// <summary>The first seed of the long test: CRETO_SEED, so that each day tries others.</summary>
+    /// <summary>The first seed of the long test. CRETO_SEED sets it, so that each day tries new seeds.</summary>
     private static ulong FirstSeed =>
         Environment.GetEnvironmentVariable("CRETO_SEED") is { Length: > 0 } seed
             ? ulong.Parse(seed, CultureInfo.InvariantCulture)
@@ -24,9 +24,7 @@ public sealed class SeedTests(ITestOutputHelper output)
     [InlineData("Liveness")]
     public void No_run_breaks_a_rule(string mode) => Run(Enum.Parse<RunMode>(mode), first: 1, ofFour: 20, ofSeven: 3);
 
-    /// <summary>
-    /// Safety holds whatever replicas are told, and when. To go on, they must be told the truth some day.
-    /// </summary>
+    /// <summary>Safety holds under any advice. Liveness requires that the advice is eventually correct.</summary>
     [Fact]
     public void Wrong_advice_about_primaries_breaks_no_rule()
     {
@@ -112,14 +110,14 @@ public sealed class SeedTests(ITestOutputHelper output)
         AssertThatMuchHappened(totals, isSafety: mode == RunMode.Safety);
     }
 
-    // A run in which nothing goes wrong shows nothing.
+    // Runs without faults would prove nothing.
     private static void AssertThatMuchHappened(Totals totals, bool isSafety)
     {
         Assert.True(totals.Elapsed >= totals.Runs * TimeSpan.FromMinutes(10));
         Assert.True(totals.Commits > totals.Runs * 200L, $"{totals.Commits} commits");
         Assert.True(totals.ViewChanges > 0);
         Assert.True(totals.Trips > totals.Runs);
-        // Wrong advice is not in all schedules; of some kinds nobody could be broken for good.
+        // Not all schedules include wrong advice, and liveness runs omit faults that cannot be permanent.
         var kinds = isSafety ? Enum.GetValues<FaultKind>().Length - 1 : 12;
         Assert.True(totals.Faults.Count >= kinds, $"{totals.Faults.Count} kinds of faults");
     }

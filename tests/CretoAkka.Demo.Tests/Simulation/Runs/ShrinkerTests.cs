@@ -8,7 +8,7 @@ namespace CretoAkka.Simulation.Tests.Runs;
 [Trait("Category", "CpuBound")]
 public sealed class ShrinkerTests
 {
-    // Nobody is answered where everybody is cut off for ever: that is what is left of a schedule of many events.
+    // Cutting all links permanently is enough to fail the run, so the schedule should shrink to that event.
     [Fact]
     public void Shrinking_removes_the_events_that_a_failure_does_not_need()
     {

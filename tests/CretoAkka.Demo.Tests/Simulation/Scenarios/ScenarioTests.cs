@@ -3,8 +3,8 @@ using CretoAkka.Simulation.Runs;
 namespace CretoAkka.Simulation.Tests.Scenarios;
 
 /// <summary>
-/// Known traps, each in a file, with what happened beside it. Where what happens has changed for a reason, delete the
-/// golden file and run again: it is written anew, and the test fails once so that somebody reads it.
+/// Each known pitfall has a scenario file and a golden trace. After an intended change, delete the golden file and run
+/// again: the test recreates the file, and fails once so that you review it.
 /// </summary>
 [Trait("Category", "Long")]
 [Trait("Category", "CpuBound")]

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace CretoAkka.Simulation.Tests.Scenarios;
 
-/// <summary>Each scenario is a trap: a replica that makes the mistake it is about breaks a rule there.</summary>
+/// <summary>Each scenario detects the bug that it was written for.</summary>
 [Trait("Category", "CpuBound")]
 public sealed class TrapTests(ITestOutputHelper output)
 {

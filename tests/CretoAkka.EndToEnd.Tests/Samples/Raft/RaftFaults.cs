@@ -2,8 +2,8 @@ using System.Diagnostics;
 
 namespace CretoAkka.EndToEnd.Tests.Samples.Raft;
 
-/// <summary>What happens to a group. Each method returns the seconds that it costs.</summary>
-/// <remarks>A fault lasts for a number of writes, of which 25 make a second.</remarks>
+/// <summary>Faults to inject into a group. Each fault returns its cost in seconds.</summary>
+/// <remarks>A fault's duration is counted in writes, at 25 writes a second.</remarks>
 internal static class RaftFaults
 {
     private const int Outage = 3 * 25;
@@ -59,7 +59,9 @@ internal static class RaftFaults
         return seconds;
     }
 
-    /// <summary>A follower hangs for 20 s. Costs the longest time without writes, or its catch-up if that is longer.</summary>
+    /// <summary>
+    /// A follower hangs for 20 s. Returns the longest gap between writes or the catch-up time, whichever is longer.
+    /// </summary>
     public static async Task<double> HungFollowerAsync(RaftGroup group)
     {
         var (follower, catchUp) = (group.Followers[0], 0.0);

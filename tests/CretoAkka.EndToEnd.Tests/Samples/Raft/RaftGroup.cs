@@ -48,7 +48,7 @@ internal sealed class RaftGroup : IAsyncDisposable
         await CommitsAsync(25);
     }
 
-    /// <summary>Waits until so many more writes are committed.</summary>
+    /// <summary>Waits until this many more writes are committed.</summary>
     public Task CommitsAsync(int writes)
     {
         var wanted = _commits.Count + writes;
@@ -85,7 +85,7 @@ internal sealed class RaftGroup : IAsyncDisposable
         return times.Zip(times.Skip(1), Stopwatch.GetElapsedTime).Max().TotalSeconds;
     }
 
-    /// <summary>Commits a command, with whichever member leads.</summary>
+    /// <summary>Commits a command through the current leader.</summary>
     public Task SendAsync(HttpMethod method, string path, int bytes = 0) =>
         Await.ThatAsync(() => Leader.TrySendAsync(method, path, bytes), $"{path} is committed", Limit);
 

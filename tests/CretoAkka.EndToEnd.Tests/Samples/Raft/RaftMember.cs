@@ -20,10 +20,10 @@ internal sealed class RaftMember(int port, string[] arguments) : IAsyncDisposabl
 
     public ChildProcess Process { get; private set; } = null!;
 
-    /// <summary>What the running process said last; null: it has not answered yet.</summary>
+    /// <summary>The last status of the running process, or null if it has not answered yet.</summary>
     public RaftStatus? Status => _status;
 
-    /// <summary>The timestamp at which it last said that it leads.</summary>
+    /// <summary>The timestamp at which this member last reported being the leader.</summary>
     public long LedAt => Volatile.Read(ref _ledAt);
 
     public async Task StartAsync()
@@ -76,7 +76,7 @@ internal sealed class RaftMember(int port, string[] arguments) : IAsyncDisposabl
             }
             catch (Exception e) when (e is HttpRequestException or OperationCanceledException)
             {
-                // It is starting, or was killed.
+                // The process is starting, or was killed.
             }
         }
     }

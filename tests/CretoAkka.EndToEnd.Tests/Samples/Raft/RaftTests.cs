@@ -75,7 +75,7 @@ public sealed class RaftTests(ITestOutputHelper output)
     private static string Cell(List<double> sorted) => string.Create(
         CultureInfo.InvariantCulture, $"{sorted[sorted.Count / 2]:0.00} ({sorted[0]:0.00}-{sorted[^1]:0.00})");
 
-    /// <summary>The median seconds of one fault.</summary>
+    /// <summary>The median cost of one fault, in seconds.</summary>
     private sealed record Row(string Fault, double Without, double With);
 }
 

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 
 namespace CretoAkka.EndToEnd.Tests.Samples.Tls;
 
-/// <summary>Nodes as processes with <c>hocon/tls.conf</c> over their files.</summary>
+/// <summary>Node processes with <c>hocon/tls.conf</c> applied on top of their configuration.</summary>
 [Trait("Category", "Long")]
 public sealed class MutualTlsTests : IDisposable
 {
@@ -43,13 +43,14 @@ public sealed class MutualTlsTests : IDisposable
         Assert.False(one.HasSaid("vote: node-3") || one.HasSaid("vote: node-4"), string.Join('\n', one.Lines));
     }
 
-    // That a node stops itself here and in the next test is Akka.Remote's decision, and what docs/security.md warns of.
+    // Akka.Remote itself stops the node, here and in the next test. docs/security.md warns about this.
     [UnixFact]
     public async Task A_node_that_is_shown_a_certificate_for_another_host_sends_nothing_and_stops()
     {
         const string Info = "akka.loglevel = INFO";
         await using var one = Start("node-1", "node-2", _authority.Issue("node-1", Here) + "\n" + Info);
-        await using var two = Start("node-2", "nobody", _authority.Issue("node-2", "other.example")); // It calls nobody.
+        // node-2 never connects to node-1 itself.
+        await using var two = Start("node-2", "nobody", _authority.Issue("node-2", "other.example"));
 
         await one.SaysAsync("Hostname validation failed");
         Assert.Equal(0, await one.ExitAsync());
@@ -77,7 +78,7 @@ public sealed class MutualTlsTests : IDisposable
         Assert.True(one.HasSaid("TLS handshake failed"), string.Join('\n', one.Lines));
     }
 
-    // TLS 1.3 tells the client later that its silence was not accepted: when it reads.
+    // With TLS 1.3, a client without a certificate learns of its rejection only when it reads.
     private static async Task WithoutCertificateAsync(int port)
     {
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
