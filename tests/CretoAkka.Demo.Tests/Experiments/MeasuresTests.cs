@@ -38,7 +38,8 @@ public sealed class MeasuresTests
     [Fact]
     public void Every_missing_critical_message_is_counted()
     {
-        Arrival[] healthy = [.. Enumerable.Range(1, 3).Select(version => Voted(Vote.CriticalKey, version, 10 + version))];
+        Arrival[] healthy =
+            [.. Enumerable.Range(1, 3).Select(version => Voted(Vote.CriticalKey, version, 10 + version))];
 
         Assert.Equal(3, Missing([], healthy));
         Assert.Equal(2, Missing([healthy[2]], healthy));

@@ -31,7 +31,8 @@ public sealed class RunProgressTests
         using var terminal = new TestConsole().EmitAnsiSequences();
         var run = new TaskCompletionSource<int>();
 
-        var shown = new RunProgress(terminal, TextWriter.Null, Often).ShowAsync("", TimeSpan.FromTicks(1), () => run.Task);
+        var shown = new RunProgress(terminal, TextWriter.Null, Often)
+            .ShowAsync("", TimeSpan.FromTicks(1), () => run.Task);
 
         await Await.ThatAsync(
             () => terminal.Output.Contains($"\r{new string('#', 30)}", StringComparison.Ordinal), "the bar is full");

@@ -74,7 +74,9 @@ public sealed class TablesTests
 
         Assert.Empty(HungPeerTable.Of(FaultPlan.Full, Growing(2_000_000)).Faults());
         Assert.Contains(
-            "heap", Assert.Single(HungPeerTable.Of(FaultPlan.Full, Growing(2_000_001)).Faults()), StringComparison.Ordinal);
+            "heap",
+            Assert.Single(HungPeerTable.Of(FaultPlan.Full, Growing(2_000_001)).Faults()),
+            StringComparison.Ordinal);
     }
 
     [Fact]

@@ -22,7 +22,8 @@ internal sealed class Demo : IAsyncDisposable
     public Uri Page => new(Url, "/circuits");
 
     /// <summary>The link that the demo prints with the token in it.</summary>
-    public Uri Link => new(_process.Output.Single(line => line.StartsWith("control:", StringComparison.Ordinal))[9..].Trim());
+    public Uri Link =>
+        new(_process.Output.Single(line => line.StartsWith("control:", StringComparison.Ordinal))[9..].Trim());
 
     public string Token => Link.Fragment["#token=".Length..];
 
@@ -31,7 +32,8 @@ internal sealed class Demo : IAsyncDisposable
     /// </summary>
     public static int UnusualPort()
     {
-        var taken = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Select(listener => listener.Port).ToHashSet();
+        var taken = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners()
+            .Select(listener => listener.Port).ToHashSet();
         return Enumerable.Range(14_080, 1000).First(first => !taken.Overlaps(Enumerable.Range(first, 4)));
     }
 

@@ -35,7 +35,8 @@ public sealed class HostPageTests(Chromium chromium)
         foreach (var peer in Hostile)
         {
             host.Circuits.ForceOpen(peer);
-            await Expect(page.Page.Locator("article", new() { HasText = peer }).First).ToContainTextAsync("Forced open");
+            await Expect(page.Page.Locator("article", new() { HasText = peer }).First)
+                .ToContainTextAsync("Forced open");
         }
 
         await Expect(page.Page.Locator("#timeline li")).ToHaveCountAsync(Hostile.Length);

@@ -42,7 +42,8 @@ internal sealed class LyingNode : IAsyncDisposable
         context.Response.Headers.AccessControlAllowOrigin = "*";
         context.Response.ContentType = "text/event-stream";
         foreach (var (kind, data) in frames)
-            await context.Response.Body.WriteAsync(Encoding.UTF8.GetBytes($"event: {kind}\ndata: {data}\n\n"), stopping);
+            await context.Response.Body.WriteAsync(
+                Encoding.UTF8.GetBytes($"event: {kind}\ndata: {data}\n\n"), stopping);
         await context.Response.Body.FlushAsync(stopping);
         var end = new TaskCompletionSource();
         using (stopping.Register(end.SetResult))

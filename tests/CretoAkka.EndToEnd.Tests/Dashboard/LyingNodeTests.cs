@@ -49,7 +49,8 @@ public sealed class LyingNodeTests(Chromium chromium)
     [ChromiumFact]
     public async Task An_invalid_frame_is_reported_and_breaks_nothing()
     {
-        var liars = await Task.WhenAll(Wrong.Select((frame, i) => LyingNode.StartAsync(("state", Good(NameOf(i))), frame)));
+        var liars = await Task.WhenAll(
+            Wrong.Select((frame, i) => LyingNode.StartAsync(("state", Good(NameOf(i))), frame)));
         var nodes = string.Join(", ", liars.Select(liar => $"\"{liar.Address}\""));
         await using var host = await DashboardHost.StartAsync($"creto.dashboard.nodes = [{nodes}]");
         host.Circuits.AddPeer("node-2");

@@ -102,7 +102,8 @@ public sealed class ReaderTests(Chromium chromium)
         host.Circuits.ForceOpen("node-2");
         await page.SaysAsync("node-2", "Forced open");
         await page.SaysAsync("node-3", "Closed");
-        await page.Card("node-2").GetByRole(Microsoft.Playwright.AriaRole.Button, new() { Name = "Reset" }).ClickAsync();
+        await page.Card("node-2").GetByRole(Microsoft.Playwright.AriaRole.Button, new() { Name = "Reset" })
+            .ClickAsync();
         await Expect(page.Page.Locator("#quorum .verdict")).ToHaveTextAsync("Healthy");
 
         var reader = await Reader.OfAsync(page.Page);

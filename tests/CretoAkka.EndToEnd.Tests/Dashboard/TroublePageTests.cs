@@ -95,8 +95,10 @@ public sealed class TroublePageTests(Chromium chromium)
         await using var host = await DashboardHost.StartAsync(system: network.Nodes["node-1"].System);
         await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
 
-        await Expect(page.Page.Locator("table.matrix td[title='node-1 to node-3: Detour via node-2']")).ToContainTextAsync("via node-2", Patient);
-        await Expect(page.Page.Locator("#troubles li a[href$='#linkcut']")).ToHaveTextAsync("What to do: LinkCut", new() { Timeout = Patient.Timeout });
+        await Expect(page.Page.Locator("table.matrix td[title='node-1 to node-3: Detour via node-2']"))
+            .ToContainTextAsync("via node-2", Patient);
+        await Expect(page.Page.Locator("#troubles li a[href$='#linkcut']"))
+            .ToHaveTextAsync("What to do: LinkCut", new() { Timeout = Patient.Timeout });
         await Expect(page.Page.Locator("#troubles .pill")).ToHaveTextAsync("Detour");
         await Expect(page.Page.GetByText("Degraded", new() { Exact = true })).ToBeVisibleAsync();
         await page.PictureAsync("detour");
@@ -227,7 +229,8 @@ public sealed class TroublePageTests(Chromium chromium)
     [ChromiumFact]
     public async Task Each_trouble_links_into_the_runbook_of_this_node()
     {
-        await using var host = await DashboardHost.StartAsync("creto.dashboard.runbook = \"https://example.org/runbook\"");
+        await using var host = await DashboardHost.StartAsync(
+            "creto.dashboard.runbook = \"https://example.org/runbook\"");
         await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
         host.Circuits.ForceOpen("node-2");
 

@@ -29,7 +29,8 @@ public sealed class FrozenApiTests : IDisposable
         Write("PublicAPI.Shipped.txt", "#nullable enable\nWent\n");
         Write("PublicAPI.Unshipped.txt", "#nullable enable\n");
 
-        var said = await Command.FailAsync(_folder.FullName, "build", "-nologo", "-v:q", "-p:IsPackable=true", "-p:RunAnalyzers=true");
+        var said = await Command.FailAsync(
+            _folder.FullName, "build", "-nologo", "-v:q", "-p:IsPackable=true", "-p:RunAnalyzers=true");
 
         Assert.Contains("error RS0016: Symbol 'Came'", said, StringComparison.Ordinal);
         Assert.Contains("error RS0017: Symbol 'Went'", said, StringComparison.Ordinal);

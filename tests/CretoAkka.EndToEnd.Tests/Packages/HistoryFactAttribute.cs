@@ -6,7 +6,8 @@ internal sealed class HistoryFactAttribute : FactAttribute
     public HistoryFactAttribute()
     {
         var git = Path.Combine(WorkingCopy.Root, ".git");
-        if ((!Path.Exists(git) || File.Exists(Path.Combine(git, "shallow"))) && Environment.GetEnvironmentVariable("CI") != "true")
+        if ((!Path.Exists(git) || File.Exists(Path.Combine(git, "shallow")))
+            && Environment.GetEnvironmentVariable("CI") != "true")
             Skip = "This test needs the whole Git history.";
     }
 }

@@ -25,7 +25,8 @@ public sealed class PackageContentTests(PackageFeed feed)
     public void Every_library_is_a_package_and_so_are_the_tool_and_the_templates()
     {
         Assert.Equal(
-            Libraries.Append("creto").Append(Templates).Order(StringComparer.Ordinal), feed.Packages.Keys.Order(StringComparer.Ordinal));
+            Libraries.Append("creto").Append(Templates).Order(StringComparer.Ordinal),
+            feed.Packages.Keys.Order(StringComparer.Ordinal));
         Assert.Contains("CretoAkka.Testing", feed.Packages.Keys);
         Assert.Subset(feed.Packages.Keys.ToHashSet(), feed.Symbols.Keys.ToHashSet());
         Assert.Superset(Libraries.ToHashSet(), feed.Symbols.Keys.ToHashSet());
@@ -58,16 +59,24 @@ public sealed class PackageContentTests(PackageFeed feed)
         Assert.Equal(["Akka.Remote"], Dependencies("CretoAkka.Sockets"));
         Assert.Equal(["CretoAkka", "Grpc.Net.ClientFactory"], Dependencies("CretoAkka.Grpc"));
         Assert.Equal(
-            ["Akka.Hosting", "Akka.TestKit", "CretoAkka", "Microsoft.Extensions.Configuration.Abstractions", "Microsoft.Extensions.Logging.Abstractions"],
+            [
+                "Akka.Hosting",
+                "Akka.TestKit",
+                "CretoAkka",
+                "Microsoft.Extensions.Configuration.Abstractions",
+                "Microsoft.Extensions.Logging.Abstractions"
+            ],
             Dependencies("CretoAkka.Testing"));
     }
 
     [Fact]
     public void A_package_needs_the_exact_version_of_our_other_packages()
     {
-        var own = Libraries.SelectMany(DependencyElements).Where(element => feed.Packages.ContainsKey(element.Attribute("id")!.Value));
+        var own = Libraries.SelectMany(DependencyElements)
+            .Where(element => feed.Packages.ContainsKey(element.Attribute("id")!.Value));
 
-        Assert.Equal([$"[{PackageFeed.Version}]"], own.Select(element => element.Attribute("version")!.Value).Distinct());
+        Assert.Equal(
+            [$"[{PackageFeed.Version}]"], own.Select(element => element.Attribute("version")!.Value).Distinct());
     }
 
     // The tool's logger depends on Akka.Hosting.
@@ -84,13 +93,14 @@ public sealed class PackageContentTests(PackageFeed feed)
     }
 
     [Fact]
-    public void No_build_file_makes_a_library_look_compatible_with_older_frameworks() => Assert.All(Libraries, library =>
-    {
-        using var zip = ZipFile.OpenRead(feed.Packages[library]);
-        Assert.All(
-            zip.Entries.Where(entry => entry.FullName.StartsWith("build", StringComparison.Ordinal)),
-            entry => Assert.Equal("net10.0", entry.FullName.Split('/')[1]));
-    });
+    public void No_build_file_makes_a_library_look_compatible_with_older_frameworks() =>
+        Assert.All(Libraries, library =>
+        {
+            using var zip = ZipFile.OpenRead(feed.Packages[library]);
+            Assert.All(
+                zip.Entries.Where(entry => entry.FullName.StartsWith("build", StringComparison.Ordinal)),
+                entry => Assert.Equal("net10.0", entry.FullName.Split('/')[1]));
+        });
 
     [Fact]
     public void Symbols_bring_the_sources_and_belong_to_the_assembly()

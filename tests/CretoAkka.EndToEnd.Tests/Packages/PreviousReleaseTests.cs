@@ -2,7 +2,9 @@ using System.Formats.Tar;
 
 namespace CretoAkka.EndToEnd.Tests.Packages;
 
-/// <summary>A program that was built against an earlier release, which is taken from the repository's history.</summary>
+/// <summary>
+/// A program that was built against an earlier release, which is taken from the repository's history.
+/// </summary>
 [Collection("packages")]
 [Trait("Category", "Long")]
 public sealed class PreviousReleaseTests(PackageFeed feed)
@@ -55,7 +57,8 @@ public sealed class PreviousReleaseTests(PackageFeed feed)
     [HistoryFact]
     public async Task A_node_of_1_2_0_refuses_a_message_for_another_actor_and_its_target_does_not_get_it()
     {
-        var (before, today) = await BuildBothAsync("808ebde5", ["CretoAkka"], "tests/CretoAkka.EndToEnd.Tests/Packages/SeveralActors.cs.in");
+        var (before, today) = await BuildBothAsync(
+            "808ebde5", ["CretoAkka"], "tests/CretoAkka.EndToEnd.Tests/Packages/SeveralActors.cs.in");
 
         Assert.Equal(["> log got 1", "> votes got 1"], await AnswersAsync(today, today));
         Assert.Equal(["> votes got 1"], await AnswersAsync(before, today));
@@ -103,13 +106,18 @@ public sealed class PreviousReleaseTests(PackageFeed feed)
         return members[Array.IndexOf(commits, first)];
     }
 
-    private async Task<(string Before, string Today)> BuildBothAsync(string commit, string[] libraries, params string[] sources)
+    private async Task<(string Before, string Today)> BuildBothAsync(
+        string commit, string[] libraries, params string[] sources)
     {
         var program = Path.GetFileName(sources[0]).Split('.')[0];
         var release = await ExtractAsync(commit);
-        var projects = libraries.Select(name => $"""<ProjectReference Include="{release}/src/{name}/{name}.csproj" />""");
-        var packages = libraries.Select(name => $"""<PackageReference Include="{name}" Version="{PackageFeed.Version}" />""");
-        return (await BuildAsync($"{commit}-{program}", sources, projects), await BuildAsync($"today-{program}", sources, packages));
+        var projects =
+            libraries.Select(name => $"""<ProjectReference Include="{release}/src/{name}/{name}.csproj" />""");
+        var packages =
+            libraries.Select(name => $"""<PackageReference Include="{name}" Version="{PackageFeed.Version}" />""");
+        return (
+            await BuildAsync($"{commit}-{program}", sources, projects),
+            await BuildAsync($"today-{program}", sources, packages));
     }
 
     // All programs share one copy of a release, so that its libraries are compiled once.
@@ -119,14 +127,16 @@ public sealed class PreviousReleaseTests(PackageFeed feed)
         var archive = Path.Combine(release, "sources.tar");
         if (File.Exists(archive))
             return release;
-        await Command.RunAsync("git", WorkingCopy.Root, "archive", "-o", archive, commit, "src", "hocon", "docs/package.md");
+        await Command.RunAsync(
+            "git", WorkingCopy.Root, "archive", "-o", archive, commit, "src", "hocon", "docs/package.md");
         await TarFile.ExtractToDirectoryAsync(archive, release, overwriteFiles: false);
         return release;
     }
 
     private async Task CompareAsync(string commit)
     {
-        var (before, today) = await BuildBothAsync(commit, Libraries, "tests/CretoAkka.EndToEnd.Tests/Packages/PreviousRelease.cs.in");
+        var (before, today) = await BuildBothAsync(
+            commit, Libraries, "tests/CretoAkka.EndToEnd.Tests/Packages/PreviousRelease.cs.in");
         File.Copy(before, today, overwrite: true);
 
         var expected = await RunAsync(before);
@@ -148,7 +158,8 @@ public sealed class PreviousReleaseTests(PackageFeed feed)
         if (File.Exists(program))
             return program;
         foreach (var source in sources)
-            await File.WriteAllTextAsync(Path.Combine(folder, $"{Path.GetFileName(source)}.cs"), WorkingCopy.Read(source));
+            await File.WriteAllTextAsync(
+                Path.Combine(folder, $"{Path.GetFileName(source)}.cs"), WorkingCopy.Read(source));
         await File.WriteAllTextAsync(Path.Combine(folder, "program.csproj"), $"""
             <Project Sdk="Microsoft.NET.Sdk.Web">
               <PropertyGroup>

@@ -32,18 +32,26 @@ public sealed class ReproducibleTests : IDisposable
         Assert.Contains($"url=\"{Remote}\"", told, StringComparison.Ordinal);
         Assert.Contains($"commit=\"{Commit}\"", told, StringComparison.Ordinal);
         Assert.Contains(
-            Sources, Read(Path.Combine(first, "library.snupkg"), "lib/net10.0/library.pdb", Link), StringComparison.Ordinal);
+            Sources,
+            Read(Path.Combine(first, "library.snupkg"), "lib/net10.0/library.pdb", Link),
+            StringComparison.Ordinal);
     }
 
     private async Task<string> PackAsync(string name)
     {
         var root = _folder.CreateSubdirectory(name).FullName;
-        foreach (var file in new[] { "src/Directory.Build.props", "src/Directory.Packages.props", "docs/package.md", ".editorconfig" })
+        foreach (var file in new[]
+        {
+            "src/Directory.Build.props", "src/Directory.Packages.props", "docs/package.md", ".editorconfig"
+        })
             Write(root, file, WorkingCopy.Read(file));
         Write(root, "src/library/library.csproj", """
             <Project Sdk="Microsoft.NET.Sdk"><PropertyGroup><Description>A library.</Description></PropertyGroup></Project>
             """);
-        Write(root, "src/library/One.cs", "namespace Library;\n\n/// <summary>One.</summary>\npublic static class One;\n");
+        Write(
+            root,
+            "src/library/One.cs",
+            "namespace Library;\n\n/// <summary>One.</summary>\npublic static class One;\n");
         Write(root, "src/library/PublicAPI.Shipped.txt", "#nullable enable\nLibrary.One\n");
         Write(root, "src/library/PublicAPI.Unshipped.txt", "#nullable enable\n");
         // The files of the repository that the build reads.

@@ -39,7 +39,8 @@ public sealed class UseTests(PackageFeed feed)
 
         await two.KillAsync();
         await AssertNoStartAsync(folder, $"akka.remote.dot-netty.tcp.port = {Port(ports, "2551")}", "Cannot listen on");
-        await AssertNoStartAsync(folder, $"akka.remote.dot-netty.tcp.port = 0, http.url = \"{http.BaseAddress}\"", "Failed to bind");
+        await AssertNoStartAsync(
+            folder, $"akka.remote.dot-netty.tcp.port = 0, http.url = \"{http.BaseAddress}\"", "Failed to bind");
         await AssertNoStartAsync(folder, "creto.circuit-breaker.timout = 1s", "did you mean");
         await one.SaysAsync("Tried to associate with unreachable remote address");
     }
@@ -154,7 +155,10 @@ public sealed class UseTests(PackageFeed feed)
         await using var node = Command.StartDotNet(folder, "run", "--no-build", "wrong.conf");
 
         Assert.Equal(1, await node.ExitAsync());
-        Assert.StartsWith("error: ", Assert.Single(node.Lines, line => line.Contains(cause, StringComparison.Ordinal)), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "error: ",
+            Assert.Single(node.Lines, line => line.Contains(cause, StringComparison.Ordinal)),
+            StringComparison.Ordinal);
     }
 
     // Other tests run at the same time, so the documented ports may be taken.

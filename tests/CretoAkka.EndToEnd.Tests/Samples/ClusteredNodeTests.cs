@@ -50,7 +50,9 @@ public sealed class ClusteredNodeTests : IAsyncLifetime
             Restart(i, arguments);
             await AllHearEachOtherAsync();
             Assert.DoesNotContain(_nodes.SelectMany(node => node.Lines), IsAdviceToRestart);
-            Assert.DoesNotContain(_nodes.SelectMany(node => node.Lines), line => line.Contains("max-unknown-peers", StringComparison.Ordinal));
+            Assert.DoesNotContain(
+                _nodes.SelectMany(node => node.Lines),
+                line => line.Contains("max-unknown-peers", StringComparison.Ordinal));
         }
     }
 
@@ -68,14 +70,20 @@ public sealed class ClusteredNodeTests : IAsyncLifetime
     }
 
     private static bool IsAdviceToRestart(string line) =>
-        line.Contains("must restart", StringComparison.Ordinal) || line.Contains("Restart that", StringComparison.Ordinal);
+        line.Contains("must restart", StringComparison.Ordinal)
+        || line.Contains("Restart that", StringComparison.Ordinal);
 
     // Omit the node from its own seeds. On a busy machine, the first seed could time out and form its own cluster.
     private void Restart(int index, params string[] arguments) =>
         Start(index, _ports.Where(port => port != _ports[index]), arguments);
 
-    private void Start(int index, IEnumerable<int> seeds, params string[] arguments) => _nodes[index] = BuiltSample.Start(
-        "ClusteredNode", ["--node", $"node-{index + 1}", "--port", $"{_ports[index]}", "--seeds", string.Join(',', seeds), .. arguments]);
+    private void Start(int index, IEnumerable<int> seeds, params string[] arguments) =>
+        _nodes[index] = BuiltSample.Start(
+            "ClusteredNode",
+            [
+                "--node", $"node-{index + 1}", "--port", $"{_ports[index]}",
+                "--seeds", string.Join(',', seeds), .. arguments
+            ]);
 
     private async Task AllHearEachOtherAsync()
     {
@@ -84,7 +92,8 @@ public sealed class ClusteredNodeTests : IAsyncLifetime
         foreach (var other in Enumerable.Range(0, _nodes.Length).Where(other => other != index))
         {
             await node.ThatAsync(
-                () => node.Lines.Skip(seen[index]).Any(line => line.StartsWith($"node-{other + 1} says", StringComparison.Ordinal)),
+                () => node.Lines.Skip(seen[index])
+                    .Any(line => line.StartsWith($"node-{other + 1} says", StringComparison.Ordinal)),
                 $"hears node-{other + 1}");
         }
     }

@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace CretoAkka.EndToEnd.Tests.Samples;
 
-/// <summary>Three processes of the cluster sample are replaced one by one, each at a new port, while they send numbers.</summary>
+/// <summary>
+/// Three processes of the cluster sample are replaced one by one, each at a new port, while they send numbers.
+/// </summary>
 [Trait("Decision", "D19")]
 [Trait("Category", "Long")]
 public sealed class RollingDeploymentTests : IAsyncLifetime
@@ -75,13 +77,15 @@ public sealed class RollingDeploymentTests : IAsyncLifetime
             var others = Members.Except([member]).ToArray();
             _nodes[member].Process.Signal(signal);
             await _nodes[member].Process.ExitAsync();
-            var missed = await Task.WhenAll(FreshNumberAsync(others[0], others[1]), FreshNumberAsync(others[1], others[0]));
+            var missed = await Task.WhenAll(
+                FreshNumberAsync(others[0], others[1]), FreshNumberAsync(others[1], others[0]));
 
             await StartAsync(member, downs, signal == SigKill && !downs ? "WeaklyUp" : "Up");
 
             foreach (var (sender, number) in others.Zip(missed))
             {
-                await _nodes[member].Process.ThatAsync(() => Numbers(sender, member).Max() > number, "gets newer numbers");
+                await _nodes[member].Process.ThatAsync(
+                    () => Numbers(sender, member).Max() > number, "gets newer numbers");
                 var numbers = Numbers(sender, member);
                 Assert.Contains(number, numbers);
                 Assert.Equal(Enumerable.Range(numbers[0], numbers.Count), numbers);
@@ -114,8 +118,10 @@ public sealed class RollingDeploymentTests : IAsyncLifetime
             "--node", $"node-{member}", "--port", $"{port}", "--seeds", string.Join(',', seeds), "--hocon", hocon);
         _started.Add(process);
         _nodes[member] = (process, port);
-        await process.ThatAsync(() => _started.Exists(leader => leader.HasSaid($":{port}] to [{status}]")), $"is {status}");
-        await Task.WhenAll(others.SelectMany(other => new[] { FreshNumberAsync(member, other), FreshNumberAsync(other, member) }));
+        await process.ThatAsync(
+            () => _started.Exists(leader => leader.HasSaid($":{port}] to [{status}]")), $"is {status}");
+        await Task.WhenAll(
+            others.SelectMany(other => new[] { FreshNumberAsync(member, other), FreshNumberAsync(other, member) }));
     }
 
     // Returns a number that was sent after this call. The very next one to arrive may have been on its way already.

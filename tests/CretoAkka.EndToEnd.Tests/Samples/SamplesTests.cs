@@ -56,7 +56,10 @@ public sealed class SamplesTests
             "BareNode", files.Write("node-1", "node-2", "creto.circuit-breaker.timeout = 30"));
 
         Assert.Equal(2, await node.ExitAsync());
-        Assert.Contains("creto.circuit-breaker.timeout is 30; expected a duration", Assert.Single(node.Lines), StringComparison.Ordinal);
+        Assert.Contains(
+            "creto.circuit-breaker.timeout is 30; expected a duration",
+            Assert.Single(node.Lines),
+            StringComparison.Ordinal);
     }
 
     [Theory]
@@ -137,9 +140,12 @@ public sealed class SamplesTests
         Assert.Equal(0, await client.ExitAsync());
         string[] output = [.. client.Lines];
         // Three calls time out, or more if this machine pauses so long that a timeout is not counted against the peer.
-        var failed = output[..6].TakeWhile(line => line.Contains("CircuitTimeoutException, so", StringComparison.Ordinal)).Count();
+        var failed = output[..6]
+            .TakeWhile(line => line.Contains("CircuitTimeoutException, so", StringComparison.Ordinal))
+            .Count();
         Assert.InRange(failed, 3, 5);
-        Assert.All(output[failed..6], line => Assert.Contains("CircuitOpenException, so", line, StringComparison.Ordinal));
+        Assert.All(
+            output[failed..6], line => Assert.Contains("CircuitOpenException, so", line, StringComparison.Ordinal));
         Assert.All(output[..6], line => Assert.EndsWith(" says 100", line, StringComparison.Ordinal));
         Assert.Equal("no account: The peer answers NotFound.", output[6]);
         Assert.Equal("replica-1 Open: 0 succeeded, 3 failed", output[7]);

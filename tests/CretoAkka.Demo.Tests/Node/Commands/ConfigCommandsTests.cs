@@ -30,16 +30,27 @@ public sealed class ConfigCommandsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("creto.circuit-breaker.timeout = 7s, circuit-breaker.timeout = 3s", "is 3s; expected this key inside the section creto")]
+    [InlineData(
+        "creto.circuit-breaker.timeout = 7s, circuit-breaker.timeout = 3s",
+        "is 3s; expected this key inside the section creto")]
     [InlineData("", "has no section creto")]
     [InlineData("akka.loglevel = debug", "has no section creto")]
-    [InlineData("creto { node = a, circuit-breaker.peers.b.address = \"akka.tcp://b@127.0.0.1:1/user/b\" }", "no remote provider")]
-    [InlineData("creto { node = a, instances.bulk.circuit-breaker.peers.b.address = \"akka.tcp://b@127.0.0.1:1/user/b\" }", "no remote provider")]
-    [InlineData("creto.circuit-breaker.timeout = 7s, akka.cluster.seed-node = []", "did you mean akka.cluster.seed-nodes?")]
+    [InlineData(
+        "creto { node = a, circuit-breaker.peers.b.address = \"akka.tcp://b@127.0.0.1:1/user/b\" }",
+        "no remote provider")]
+    [InlineData(
+        "creto { node = a, instances.bulk.circuit-breaker.peers.b.address = \"akka.tcp://b@127.0.0.1:1/user/b\" }",
+        "no remote provider")]
+    [InlineData(
+        "creto.circuit-breaker.timeout = 7s, akka.cluster.seed-node = []", "did you mean akka.cluster.seed-nodes?")]
     [InlineData("demo.tour.before = 1s, creto.quorum.members { a = 1 }", "the demo cannot use this file: ")]
     [InlineData("demo.tour.before = 1s, creto.quorum.members { node-1 = 2, node-2 = 2 }", "expected node-3 too")]
-    [InlineData("demo.tour.before = 1s, creto.circuit-breaker.adaptive-timeout.base-timeout = 6s", "the demo cannot use this file: ")]
-    [InlineData("creto.quorum.members { b = 1, a = 1, c = 1, d = 1 }", "the actor system must be named after one of them: a, b, c, d.")]
+    [InlineData(
+        "demo.tour.before = 1s, creto.circuit-breaker.adaptive-timeout.base-timeout = 6s",
+        "the demo cannot use this file: ")]
+    [InlineData(
+        "creto.quorum.members { b = 1, a = 1, c = 1, d = 1 }",
+        "the actor system must be named after one of them: a, b, c, d.")]
     public void A_valid_but_suspicious_configuration_causes_one_warning(string text, string sentence)
     {
         Assert.Equal(0, Check(text));
@@ -77,7 +88,8 @@ public sealed class ConfigCommandsTests : IDisposable
 
         var lines = _error.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.Equal(warnings, lines.Length);
-        Assert.All(lines, line => Assert.Contains($"the member node-2 has no peer, and the peer {peer} is no member", line, StringComparison.Ordinal));
+        Assert.All(lines, line => Assert.Contains(
+            $"the member node-2 has no peer, and the peer {peer} is no member", line, StringComparison.Ordinal));
     }
 
     [Fact]

@@ -33,7 +33,8 @@ public sealed class NodeCommandsTests
     public async Task Every_option_arrives()
     {
         await RunAsync(
-            "--duration", "40s", "--plain", "--tour", "none", "--http-port", "6000", "--config", "my.conf", "--control");
+            "--duration", "40s", "--plain", "--tour", "none", "--http-port", "6000",
+            "--config", "my.conf", "--control");
 
         Assert.Equal(TimeSpan.FromSeconds(40), _asked!.Duration);
         Assert.True(_asked.Plain);
@@ -172,7 +173,8 @@ public sealed class NodeCommandsTests
             _asked = options;
             return Task.FromResult(7);
         }
-        return new NodeCommands(Demo, _config, _experiments, _simulations, _processes).RunAsync(arguments, _output, _error);
+        return new NodeCommands(Demo, _config, _experiments, _simulations, _processes)
+            .RunAsync(arguments, _output, _error);
     }
 
     [Fact]
@@ -205,7 +207,9 @@ public sealed class NodeCommandsTests
     [InlineData("--replicas 3: expected a number from 4 to 31.", "keys", "--out", "k", "--replicas", "3")]
     [InlineData("--clients 65: expected a number from 1 to 64.", "load", "--url", "http://h", "--clients", "65")]
     [InlineData("--url h: expected an address such as http://127.0.0.1:5080.", "load", "--url", "h")]
-    [InlineData("--duration infinite: expected a duration such as 30s or 5m.", "load", "--url", "http://h", "--duration", "infinite")]
+    [InlineData(
+        "--duration infinite: expected a duration such as 30s or 5m.",
+        "load", "--url", "http://h", "--duration", "infinite")]
     [InlineData("Option '--url' is required.", "load")]
     [InlineData("Option '--config' is required.", "replica")]
     public async Task An_invalid_option_of_a_group_command_is_refused(string sentence, params string[] arguments)

@@ -14,7 +14,8 @@ public sealed class CorruptedReplicaTests
     [InlineData("node-4")]
     public async Task A_replica_whose_state_is_corrupted_fails_the_run(string corrupted)
     {
-        var console = new RunConsole(new StringWriter { NewLine = "\n" }, new StringWriter { NewLine = "\n" }, TextReader.Null, Terminal: null);
+        var console = new RunConsole(
+            new StringWriter { NewLine = "\n" }, new StringWriter { NewLine = "\n" }, TextReader.Null, Terminal: null);
         var options = new DemoOptions { Tour = TourKind.None, Duration = TimeSpan.FromSeconds(2) };
 
         IStateMachine StoreOf(string name) => name == corrupted ? new Forgetful() : new KeyValueStore();

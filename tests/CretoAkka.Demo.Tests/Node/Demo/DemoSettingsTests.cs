@@ -15,7 +15,9 @@ public sealed class DemoSettingsTests
         var settings = DemoSettings.From(Demo, "demo.conf");
 
         Assert.Equal(TimeSpan.FromSeconds(60), settings.Length);
-        Assert.True(settings.Before + settings.HangFor + (3 * settings.Between) + settings.DownFor + settings.LieFor + settings.CutFor
+        Assert.True(
+            settings.Before + settings.HangFor + (3 * settings.Between)
+            + settings.DownFor + settings.LieFor + settings.CutFor
             < settings.Length);
     }
 
@@ -102,7 +104,8 @@ public sealed class DemoSettingsTests
     {
         using var ports = HttpPorts.TakeFree(Cluster.Size, from: 19_080);
 
-        var lines = Banner.Lines(ports, CretoSettings.From(Demo), DemoSettings.From(Demo, "demo.conf"), new(), new string('f', 32));
+        var lines = Banner.Lines(
+            ports, CretoSettings.From(Demo), DemoSettings.From(Demo, "demo.conf"), new(), new string('f', 32));
 
         Assert.All(lines, line => Assert.InRange(line.Length, 1, 80));
     }

@@ -60,7 +60,11 @@ public sealed class ViewTests
         PeerSnapshot Towards(string peer) => Reading with
         {
             Peer = peer,
-            Stats = new CircuitStats { State = CircuitState.HalfOpen, Mode = peer == "node-4" ? CircuitMode.Quarantined : default },
+            Stats = new CircuitStats
+            {
+                State = CircuitState.HalfOpen,
+                Mode = peer == "node-4" ? CircuitMode.Quarantined : default
+            },
         };
         var nodes = Cluster.Names.Select(name => new NodeSnapshot(
             name, 12_345, [.. Cluster.Names.Remove(name).Select(Towards)], Quorum with { Charged = ["node-4"] }));
@@ -80,8 +84,10 @@ public sealed class ViewTests
     [Fact]
     public void A_status_line_fits_into_120_columns_even_after_a_day()
     {
-        var nodes = Cluster.Names.Select(name => new NodeSnapshot(name, 5_184_000, [Reading, Reading, Reading], Quorum));
-        var run = new RunSnapshot(TimeSpan.FromDays(1), 3_888_000, 1_296_000, TimeSpan.FromMilliseconds(150), [.. nodes]);
+        var nodes =
+            Cluster.Names.Select(name => new NodeSnapshot(name, 5_184_000, [Reading, Reading, Reading], Quorum));
+        var run =
+            new RunSnapshot(TimeSpan.FromDays(1), 3_888_000, 1_296_000, TimeSpan.FromMilliseconds(150), [.. nodes]);
         var output = new StringWriter { NewLine = "" };
 
         new PlainView(output, () => run.Elapsed).Step(PlainView.Summary(run));

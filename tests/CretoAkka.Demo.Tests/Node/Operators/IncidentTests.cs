@@ -10,7 +10,8 @@ public sealed class IncidentTests : IAsyncLifetime
     private readonly VirtualNetwork _network = new()
     {
         Seed = 1,
-        Hocon = "creto { session.delivery-timeout = 2s, quorum { fault-model = crash, members { a = 1, b = 1, c = 1 } } }",
+        Hocon =
+            "creto { session.delivery-timeout = 2s, quorum { fault-model = crash, members { a = 1, b = 1, c = 1 } } }",
     };
 
     private readonly List<VirtualNode> _receivers = [];
@@ -38,8 +39,11 @@ public sealed class IncidentTests : IAsyncLifetime
     public async Task All_views_agree_with_what_happened_through_a_hang_a_kill_a_wrong_target_and_a_lost_quorum()
     {
         var healthy = await StepAsync(messages: 20, reached: 3, alert: null);
-        Assert.Equal((10, 0.5), (healthy.Metric("timeout_seconds", "b", "calls"), healthy.Metric("timeout_seconds", "b", "session")));
-        Assert.Equal((10, 0.5), ((double)healthy.JsonOf("b")["callTimeout"]!, (double)healthy.JsonOf("b")["sessionTimeout"]!));
+        Assert.Equal(
+            (10, 0.5),
+            (healthy.Metric("timeout_seconds", "b", "calls"), healthy.Metric("timeout_seconds", "b", "session")));
+        Assert.Equal(
+            (10, 0.5), ((double)healthy.JsonOf("b")["callTimeout"]!, (double)healthy.JsonOf("b")["sessionTimeout"]!));
         Assert.Equal(CircuitText.Time(0.5), healthy.Cell("b", "session timeout"));
 
         _receivers[^1].IsPaused = true;
@@ -74,10 +78,16 @@ public sealed class IncidentTests : IAsyncLifetime
 
     private static void AssertQuorum(OperatorReading seen, int reached)
     {
-        Assert.Equal((reached, reached), ((int)seen.Metric("quorum_weight", "reached"), (int)seen.Json["quorum"]!["reached"]!));
-        Assert.StartsWith($"{(reached < 2 ? "No quorum at " : "")}a: {reached} of 3", seen.Table[0], StringComparison.Ordinal);
+        Assert.Equal(
+            (reached, reached), ((int)seen.Metric("quorum_weight", "reached"), (int)seen.Json["quorum"]!["reached"]!));
+        Assert.StartsWith(
+            $"{(reached < 2 ? "No quorum at " : "")}a: {reached} of 3", seen.Table[0], StringComparison.Ordinal);
         (HealthStatus, string?)[] verdicts =
-            [(HealthStatus.Unhealthy, "QuorumLost"), (HealthStatus.Degraded, "QuorumAtRisk"), (HealthStatus.Healthy, null)];
+        [
+            (HealthStatus.Unhealthy, "QuorumLost"),
+            (HealthStatus.Degraded, "QuorumAtRisk"),
+            (HealthStatus.Healthy, null)
+        ];
         Assert.Equal(verdicts[reached - 1], (seen.Health, (string?)seen.Json["quorum"]!["alert"]));
     }
 
@@ -93,8 +103,14 @@ public sealed class IncidentTests : IAsyncLifetime
         var undelivered = _sent - received - _misdirected;
         Assert.Equal(
             [received, undelivered, _misdirected],
-            [seen.Metric("queue_outcomes_total", "b", "delivered"), seen.Metric("queue_depth", "b") + seen.Metric("session_outstanding", "b"), seen.Metric("messages_lost_total", "b")]);
-        Assert.Equal((received, undelivered, _misdirected), ((int)json["normal"]!["delivered"]!, (int)json["undelivered"]!, (int)json["lost"]!));
+            [
+                seen.Metric("queue_outcomes_total", "b", "delivered"),
+                seen.Metric("queue_depth", "b") + seen.Metric("session_outstanding", "b"),
+                seen.Metric("messages_lost_total", "b")
+            ]);
+        Assert.Equal(
+            (received, undelivered, _misdirected),
+            ((int)json["normal"]!["delivered"]!, (int)json["undelivered"]!, (int)json["lost"]!));
         Assert.Equal(($"{undelivered}", $"{_misdirected}"), (seen.Cell("b", "undelivered"), seen.Cell("b", "lost")));
         Assert.Equal(seen.Metric("latency_count", "b", "timeout"), (int)json["timeouts"]!);
         Assert.Equal(alert, (string?)json["trouble"]?["alert"]);

@@ -23,7 +23,8 @@ internal sealed class OperatorViews(WebApplication app, CollectorRegistry regist
         node.Circuits.ExportTo(PrometheusCircuitMetrics.Create(registry, node.Circuits.Settings.Metrics));
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
-        builder.Services.AddRoutingCore().AddSingleton(node.System).AddSingleton(node.Time).AddHealthChecks().AddCircuitBreakers();
+        builder.Services.AddRoutingCore().AddSingleton(node.System).AddSingleton(node.Time)
+            .AddHealthChecks().AddCircuitBreakers();
         var app = builder.Build();
         app.MapCircuitDashboard();
         await app.StartAsync();
@@ -51,7 +52,8 @@ internal sealed class OperatorViews(WebApplication app, CollectorRegistry regist
     private async Task<string> RunToolAsync(bool json)
     {
         await using var output = new StringWriter();
-        await new PeersRun(new([NodeUrl.TryParse(app.Urls.Single())!], [], null, null, json), output, output).RunAsync(default);
+        await new PeersRun(new([NodeUrl.TryParse(app.Urls.Single())!], [], null, null, json), output, output)
+            .RunAsync(default);
         return output.ToString();
     }
 }
@@ -65,8 +67,10 @@ internal sealed record OperatorReading(string[] Scrape, JsonNode Json, string[] 
         .Select(line => double.Parse(line.Split(' ')[^1], CultureInfo.InvariantCulture))
         .Aggregate((sum, value) => sum + value);
 
-    public JsonNode JsonOf(string peer) => Json["circuits"]!.AsArray().Single(circuit => (string?)circuit!["peer"] == peer)!;
+    public JsonNode JsonOf(string peer) =>
+        Json["circuits"]!.AsArray().Single(circuit => (string?)circuit!["peer"] == peer)!;
 
-    public string Cell(string peer, string heading) => Table.Single(row => row.StartsWith($"{peer} ", StringComparison.Ordinal))
-        [Table[1].IndexOf(heading, StringComparison.Ordinal)..].Split("  ")[0];
+    public string Cell(string peer, string heading) =>
+        Table.Single(row => row.StartsWith($"{peer} ", StringComparison.Ordinal))
+            [Table[1].IndexOf(heading, StringComparison.Ordinal)..].Split("  ")[0];
 }

@@ -46,7 +46,8 @@ public sealed class PeerTableTests
             {"node":"node-1","running":true,"circuits":[{"peer":"node-3","state":"Closed","mode":"Automatic","via":"node-2"}]}
             """)!;
 
-        Assert.StartsWith("node-3  Closed, via node-2", PeerTable.Of(PeerView.Of([node]), 1, 80).Line(1), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "node-3  Closed, via node-2", PeerTable.Of(PeerView.Of([node]), 1, 80).Line(1), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -29,7 +29,10 @@ public sealed class PeersRunTests
 
         var lines = Lines(_output);
         Assert.Equal("node-1: 2 peers", lines[0]);
-        Assert.StartsWith("peer    state   since, UTC  undelivered  lost  probes failed  success", lines[1], StringComparison.Ordinal);
+        Assert.StartsWith(
+            "peer    state   since, UTC  undelivered  lost  probes failed  success",
+            lines[1],
+            StringComparison.Ordinal);
         Assert.Matches("^node-2  Open    [0-9]{2}:[0-9]{2} .*ConsecutiveFailures \\(Reported\\)", lines[2]);
         Assert.StartsWith("node-3  Closed  ", lines[3], StringComparison.Ordinal);
         Assert.EndsWith("  1", lines[2], StringComparison.Ordinal); // trips
@@ -279,7 +282,8 @@ public sealed class PeersRunTests
         Assert.Contains("is down", _output.ToString(), StringComparison.Ordinal);
     }
 
-    private Task<int> ActAsync(DashboardHost host, params string[] more) => RunAsync(host, [.. more, "--token", DashboardHost.Token]);
+    private Task<int> ActAsync(DashboardHost host, params string[] more) =>
+        RunAsync(host, [.. more, "--token", DashboardHost.Token]);
 
     private Task<int> RunAsync(DashboardHost host, params string[] more) => RunAsync(host.Url.ToString(), more);
 

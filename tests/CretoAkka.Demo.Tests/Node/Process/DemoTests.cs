@@ -87,9 +87,14 @@ public sealed class DemoTests : IDisposable
         var healthy = node.Output.TakeWhile(line => !line.Contains("node-4 hangs:", StringComparison.Ordinal));
         Assert.DoesNotContain(healthy, line => line.Contains("opened because of", StringComparison.Ordinal));
         // If the restarted node-4 connects slowly, it is still on a detour when it lies, and its relays refuse it.
-        var warnings = node.Error.Where(line => !line.EndsWith("from node-4 are dropped: that member is proven faulty", StringComparison.Ordinal)).ToList();
+        var warnings = node.Error
+            .Where(line => !line.EndsWith(
+                "from node-4 are dropped: that member is proven faulty", StringComparison.Ordinal))
+            .ToList();
         Assert.NotEmpty(warnings);
-        Assert.All(warnings, line => Assert.Matches("The direct link to node-|seems to have failed|Too many peers are silent", line));
+        Assert.All(
+            warnings,
+            line => Assert.Matches("The direct link to node-|seems to have failed|Too many peers are silent", line));
         Assert.True(Number(node, "opened") >= 6, node.AllOutput);
         Assert.True(Number(node, "recovered") >= 6, node.AllOutput);
         Assert.True(Number(node, "quarantined") == 3, node.AllOutput);

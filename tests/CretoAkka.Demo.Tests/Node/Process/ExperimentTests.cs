@@ -16,7 +16,8 @@ public sealed class ExperimentTests
         TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1), 2);
 
     [SignalFact]
-    public Task A_hung_peer_causes_stale_messages_without_a_breaker_and_refusals_with_a_naive_breaker() => CheckHungPeerAsync(Short);
+    public Task A_hung_peer_causes_stale_messages_without_a_breaker_and_refusals_with_a_naive_breaker() =>
+        CheckHungPeerAsync(Short);
 
     [SignalFact]
     public Task A_hung_peer_has_the_same_effects_on_sockets() => CheckHungPeerAsync(Short with { UsesSockets = true });
@@ -67,7 +68,8 @@ public sealed class ExperimentTests
         Assert.True(run.NextView >= run.Advised, $"{run.NextView} {run.Advised}");
         Assert.True(run.Pause < run.Hung.Length, $"{run.Pause}");
         Assert.Equal((0, 1), (run.ViewChanges(run.Healthy), run.ViewChanges(run.Hung)));
-        Assert.True(run.ViewChanges(run.Slow) == 0, $"The slow primary was replaced. Its longest stop took {run.LongestStop}.");
+        Assert.True(
+            run.ViewChanges(run.Slow) == 0, $"The slow primary was replaced. Its longest stop took {run.LongestStop}.");
     }
 
     [Theory]

@@ -124,11 +124,13 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
         await PutAsync("node-1", "after", "2");
         Assert.Equal("1", await GetAsync("node-2", "before"));
         Assert.Equal("2", await GetAsync("node-2", "after"));
-        var said = Assert.Single(_group["node-2"].Error, line => line.Contains("cannot be trusted", StringComparison.Ordinal));
+        var said = Assert.Single(
+            _group["node-2"].Error, line => line.Contains("cannot be trusted", StringComparison.Ordinal));
         Assert.Contains("; it is kept as ", said, StringComparison.Ordinal);
         Assert.Contains("votes again when none of its lost votes can matter.", said, StringComparison.Ordinal);
         Assert.Contains(
-            Directory.GetFiles(Path.GetDirectoryName(_group.FileOf("node-2"))!, "votes.db.damaged-*").Select(File.ReadAllText),
+            Directory.GetFiles(Path.GetDirectoryName(_group.FileOf("node-2"))!, "votes.db.damaged-*")
+                .Select(File.ReadAllText),
             text => text.StartsWith("scrambled", StringComparison.Ordinal));
     }
 

@@ -30,7 +30,8 @@ public sealed class SimulationRunnerTests : IDisposable
             ["commits", "viewChanges", "trips", "virtualHoursPerSecond"],
             name => Assert.True(sums.GetProperty(name).GetDouble() > 0, name));
         Assert.True(sums.GetProperty("faults").EnumerateObject().Count() >= 3, lines[^1]);
-        Assert.All(sums.GetProperty("faults").EnumerateObject(), kind => Assert.True(kind.Value.GetInt64() > 0, kind.Name));
+        Assert.All(
+            sums.GetProperty("faults").EnumerateObject(), kind => Assert.True(kind.Value.GetInt64() > 0, kind.Name));
         Assert.Empty(_error.ToString());
     }
 

@@ -15,12 +15,13 @@ public sealed class RestoreTests : IDisposable
 
     public void Dispose() => _bench.Dispose();
 
-    private static IEnumerable<string> Order(IEnumerable<ReplicaOutput> outputs) => outputs.Select(output => output switch
-    {
-        ReplicaOutput.Persist p => $"disk {p.Record.Kind}",
-        ReplicaOutput.Broadcast b => $"send {b.Kind}",
-        _ => output.GetType().Name,
-    });
+    private static IEnumerable<string> Order(IEnumerable<ReplicaOutput> outputs) =>
+        outputs.Select(output => output switch
+        {
+            ReplicaOutput.Persist p => $"disk {p.Record.Kind}",
+            ReplicaOutput.Broadcast b => $"send {b.Kind}",
+            _ => output.GetType().Name,
+        });
 
     [Fact]
     public void Votes_are_on_disk_before_they_are_sent()

@@ -108,7 +108,9 @@ public class CodecTests
     public void A_status_has_one_form_only()
     {
         static byte[] Status(params byte[] progress) =>
-            Envelope(Body(MessageKind.Status, [.. Number(0), 1, .. Number(0), .. Number(0), 0, (byte)progress.Length, .. progress]));
+            Envelope(Body(
+                MessageKind.Status,
+                [.. Number(0), 1, .. Number(0), .. Number(0), 0, (byte)progress.Length, .. progress]));
 
         Assert.True(SignedMessage.TryDecode(Status(0, 3), out _, out _));
         Assert.Equal(DecodeError.NotCanonical, Refusal(Status(1, 0)));

@@ -152,7 +152,8 @@ public sealed class CatchUpTests : IDisposable
     [Fact]
     public void A_forged_status_or_fetch_moves_nothing()
     {
-        _bench.Deliver(_bench.Forge(new Status("node-3", 0, true, 0, 9, default))).IsRejected(RejectReason.BadSignature);
+        _bench.Deliver(_bench.Forge(new Status("node-3", 0, true, 0, 9, default)))
+            .IsRejected(RejectReason.BadSignature);
         _bench.Deliver(_bench.Forge(new Fetch("node-3", 1, 9))).IsRejected(RejectReason.BadSignature);
         Assert.Empty(_bench.Tick().Sent<Fetch>("node-3"));
     }

@@ -54,14 +54,15 @@ public class KeyValueStoreModel
         iter: RandomRuns.Of(2_000));
 
     [Fact]
-    public void Equal_digests_mean_equal_states_and_reads_change_nothing() => Gen.Select(History, History).Seeded().Sample(
-        (left, right) =>
-        {
-            var (a, b) = (Run(left), Run(right));
-            Assert.Equal(Same(left, right), a.Digest() == b.Digest());
-            Assert.Equal(a.Digest(), Run([.. left.Where(o => o.Value is not null)]).Digest());
-        },
-        iter: RandomRuns.Of(2_000));
+    public void Equal_digests_mean_equal_states_and_reads_change_nothing() =>
+        Gen.Select(History, History).Seeded().Sample(
+            (left, right) =>
+            {
+                var (a, b) = (Run(left), Run(right));
+                Assert.Equal(Same(left, right), a.Digest() == b.Digest());
+                Assert.Equal(a.Digest(), Run([.. left.Where(o => o.Value is not null)]).Digest());
+            },
+            iter: RandomRuns.Of(2_000));
 
     private static bool Same((string Key, string? Value)[] left, (string Key, string? Value)[] right) =>
         Final(left).OrderBy(p => p.Key, StringComparer.Ordinal)

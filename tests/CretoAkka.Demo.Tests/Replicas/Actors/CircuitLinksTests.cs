@@ -103,11 +103,12 @@ public sealed class CircuitLinksTests : IAsyncLifetime
 
     private sealed class Taker : ReceiveActor
     {
-        public Taker(TaskCompletionSource<byte[]> came, ConcurrentQueue<string>? senders) => Receive<RequestCall>(call =>
-        {
-            senders?.Enqueue(Sender.Path.Name);
-            came.TrySetResult(call.Bytes);
-            Sender.Tell(RequestTaken.Instance);
-        });
+        public Taker(TaskCompletionSource<byte[]> came, ConcurrentQueue<string>? senders) =>
+            Receive<RequestCall>(call =>
+            {
+                senders?.Enqueue(Sender.Path.Name);
+                came.TrySetResult(call.Bytes);
+                Sender.Tell(RequestTaken.Instance);
+            });
     }
 }

@@ -157,7 +157,10 @@ public sealed class DurableReplicaTests : IAsyncLifetime
 
     private DurableReplica Open(out string? whyLost, Keyring? keys = null) => DurableReplica.Open(
         new DiskOpening(
-            File, new DiskOwner(Name, new byte[32]), new VoteMark(_directory["node-1.voted"], Name), TimeProvider.System),
+            File,
+            new DiskOwner(Name, new byte[32]),
+            new VoteMark(_directory["node-1.voted"], Name),
+            TimeProvider.System),
         _group, ReplicaSettings.Default, _keys.SignerOf(Name), keys ?? _keys,
         e => _failed.TrySetResult(e), static () => { }, out whyLost);
 

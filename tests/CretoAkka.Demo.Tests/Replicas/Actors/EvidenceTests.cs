@@ -97,5 +97,6 @@ public sealed class EvidenceTests : IAsyncDisposable
     }
 
     private SignedMessage Vote(string replica, string what) => SignedMessage.Sign(
-        new Prepare(replica, 0, 9, Digest.Of(System.Text.Encoding.UTF8.GetBytes(what))), _replicas.Keys.SignerOf(replica));
+        new Prepare(replica, 0, 9, Digest.Of(System.Text.Encoding.UTF8.GetBytes(what))),
+        _replicas.Keys.SignerOf(replica));
 }

@@ -36,12 +36,14 @@ public class FrameTraitsTests
     public void A_change_of_view_is_critical_and_superseded_by_its_signers_own_for_a_higher_view_alone()
     {
         var change = _traits.Of(new ViewChange("node-1", 3, StableProof.Beginning, []));
-        Assert.Equal((MessageClass.Critical, "ViewChange node-1", 3L), (change.Class, change.SupersedeKey, change.Version));
+        Assert.Equal(
+            (MessageClass.Critical, "ViewChange node-1", 3L), (change.Class, change.SupersedeKey, change.Version));
         Assert.Equal(("view", 3L), (change.Lane, change.Instance));
         Assert.Equal(
             "ViewChange node-2", _traits.Of(new ViewChange("node-2", 3, StableProof.Beginning, [])).SupersedeKey);
         var opened = _traits.Of(new NewView("node-1", 4, []));
-        Assert.Equal((MessageClass.Critical, "NewView node-1", 4L), (opened.Class, opened.SupersedeKey, opened.Version));
+        Assert.Equal(
+            (MessageClass.Critical, "NewView node-1", 4L), (opened.Class, opened.SupersedeKey, opened.Version));
     }
 
     [Fact]

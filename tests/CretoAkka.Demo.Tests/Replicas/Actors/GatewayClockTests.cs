@@ -29,14 +29,17 @@ public sealed class GatewayClockTests
                 replicas.Tell(replica, request);
         }
         await Await.ThatAsync(
-            () => clients.TrueForAll(client => replicas.Ledger.HasExecuted("node-1", client, ahead)), "all are executed");
+            () => clients.TrueForAll(client => replicas.Ledger.HasExecuted("node-1", client, ahead)),
+            "all are executed");
         var warnings = replicas.Warnings("node-1");
 
         foreach (var _ in clients.Append("once more"))
             await replicas.Gateways["node-1"].PutAsync("key", Value, CancellationToken.None);
 
         Assert.Contains(
-            "Later requests get time stamps after that time.", $"{warnings.Receive(Await.Limit)}", StringComparison.Ordinal);
+            "Later requests get time stamps after that time.",
+            $"{warnings.Receive(Await.Limit)}",
+            StringComparison.Ordinal);
     }
 
     [Fact]

@@ -162,7 +162,8 @@ internal sealed class LocalReplicas : IAsyncDisposable
             all.Deliver(self, replica, frame);
         }
 
-        public void Charge(string replica, EvidenceKind kind, object proof) => all.Charged.Enqueue((self, replica, kind));
+        public void Charge(string replica, EvidenceKind kind, object proof) =>
+            all.Charged.Enqueue((self, replica, kind));
 
         public string? ProvenSender(IActorRef? sender) =>
             all._replicas.FirstOrDefault(replica => replica.Value.Equals(sender)).Key;

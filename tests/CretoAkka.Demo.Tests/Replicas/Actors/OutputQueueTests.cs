@@ -69,9 +69,11 @@ public sealed class OutputQueueTests
         _ => "?",
     });
 
-    private static IEnumerable<long> Sequences(IReadOnlyList<DurableRecord>? records) => records!.Select(r => r.Sequence);
+    private static IEnumerable<long> Sequences(IReadOnlyList<DurableRecord>? records) =>
+        records!.Select(r => r.Sequence);
 
-    private static ReplicaOutput.Persist Keep(long sequence) => new(new DurableRecord(RecordKind.Accepted, sequence, default(Bytes)));
+    private static ReplicaOutput.Persist Keep(long sequence) =>
+        new(new DurableRecord(RecordKind.Accepted, sequence, default(Bytes)));
 
     private static ReplicaOutput.ViewChangeStarted View(long view) => new(view);
 }

@@ -9,7 +9,8 @@ namespace CretoAkka.Replicas.Tests.Actors;
 public sealed class ProtocolFrameSerializerTests : IAsyncLifetime
 {
     private readonly ExtendedActorSystem _system =
-        (ExtendedActorSystem)ActorSystem.Create("serialization", RemoteConfig.Of(NodeAddress.Local(0), NodeAddress.Local(0)));
+        (ExtendedActorSystem)ActorSystem.Create(
+            "serialization", RemoteConfig.Of(NodeAddress.Local(0), NodeAddress.Local(0)));
 
     public Task InitializeAsync() => Task.CompletedTask;
 

@@ -34,7 +34,8 @@ public sealed class ReplicaShellTests : IAsyncDisposable
         foreach (var name in _replicas.Group.Replicas)
         {
             await Await.ThatAsync(() => Of(name).Count() >= 2, $"{name} has a stable checkpoint");
-            Assert.Equal([(SendingLabels.Slots, interval), (SendingLabels.Checkpoints, interval - 1)], Of(name).Take(2));
+            Assert.Equal(
+                [(SendingLabels.Slots, interval), (SendingLabels.Checkpoints, interval - 1)], Of(name).Take(2));
         }
     }
 

@@ -28,7 +28,11 @@ public sealed class RequestCallTests : IAsyncLifetime
         _keys = new Keyring(_group.Replicas.Append(Client).Append(Elsewhere));
         _request = SignedMessage.Sign(new Request(Client, 1, default), _keys.SignerOf(Client));
         // The view timer must not expire, even on a slow machine.
-        var settings = ReplicaSettings.Default with { ViewTimeout = TimeSpan.FromHours(1), StatusInterval = TimeSpan.FromHours(1) };
+        var settings = ReplicaSettings.Default with
+        {
+            ViewTimeout = TimeSpan.FromHours(1),
+            StatusInterval = TimeSpan.FromHours(1)
+        };
         _backup = _system.ActorOf(ReplicaActor.Props(
             () => new ReplicaLife(new Replica(_group, settings, _keys.SignerOf("node-2"), _keys, new KeyValueStore())),
             _links, new Ledger(), ActorRefs.Nobody, ReplyDesk.Closed, TimeProvider.System));

@@ -23,7 +23,10 @@ public sealed class LoadTests : IDisposable
 
         meter.Add(Of("a", isWrite: false, null, 2, 3));
 
-        Assert.Contains("no order of its 2 operations explains what was read of a", meter.WhyNotLinearizable(), StringComparison.Ordinal);
+        Assert.Contains(
+            "no order of its 2 operations explains what was read of a",
+            meter.WhyNotLinearizable(),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -49,15 +52,20 @@ public sealed class LoadTests : IDisposable
     [Fact]
     public void A_violation_and_no_answer_at_all_are_status_1()
     {
-        Assert.Equal(1, new LoadSummary([Of("a", true, "1", 0, 1)], TimeSpan.FromSeconds(1), 0, default, false).ExitStatus);
+        Assert.Equal(
+            1, new LoadSummary([Of("a", true, "1", 0, 1)], TimeSpan.FromSeconds(1), 0, default, false).ExitStatus);
         Assert.Equal(1, new LoadSummary([], TimeSpan.FromSeconds(1), 0, default, true).ExitStatus);
-        Assert.Equal(0, new LoadSummary([Of("a", true, "1", 0, 1)], TimeSpan.FromSeconds(1), 0, default, null).ExitStatus);
+        Assert.Equal(
+            0, new LoadSummary([Of("a", true, "1", 0, 1)], TimeSpan.FromSeconds(1), 0, default, null).ExitStatus);
     }
 
     [Fact]
     public void An_unread_final_value_gives_status_1_and_trailing_silence_counts_as_a_pause()
     {
-        var summary = new LoadSummary([Of("a", true, "1", 0, 1)], TimeSpan.FromSeconds(1), 0, default, true) { Unread = 1 };
+        var summary = new LoadSummary([Of("a", true, "1", 0, 1)], TimeSpan.FromSeconds(1), 0, default, true)
+        {
+            Unread = 1
+        };
         var meter = new LoadMeter();
         meter.Add(Of("a", true, "1", 0, 1));
 
@@ -81,7 +89,8 @@ public sealed class LoadTests : IDisposable
     {
         Assert.Equal(2, await RunAsync(new Uri("http://127.0.0.1:1"), new Uri("http://127.0.0.1:2")));
 
-        Assert.StartsWith($"error: {_directory.Path} has public keys of 0 replicas;", _error.ToString(), StringComparison.Ordinal);
+        Assert.StartsWith(
+            $"error: {_directory.Path} has public keys of 0 replicas;", _error.ToString(), StringComparison.Ordinal);
     }
 
     private Task<int> RunAsync(params Uri[] urls) => new ProcessRunner(terminal: null).LoadAsync(

@@ -30,7 +30,9 @@ public sealed class ClusterFilesTests : IDisposable
             using var keys = new FileKeys(new KeyDirectory(settings.Keys), settings.Name, settings.Members.Keys);
             Assert.NotEmpty(keys.OwnPublicKey);
         }
-        Assert.Equal(7, _output.ToString().Split('\n').Count(line => line.StartsWith("creto replica ", StringComparison.Ordinal)));
+        Assert.Equal(
+            7,
+            _output.ToString().Split('\n').Count(line => line.StartsWith("creto replica ", StringComparison.Ordinal)));
     }
 
     [Fact]

@@ -37,15 +37,28 @@ public sealed class ProcessSettingsTests : IDisposable
     [InlineData("creto.node = node-9", "creto.node is 'node-9'; expected one of node-1, node-2, node-3, node-4.")]
     [InlineData("replica.http.port = 0", "replica.http.port is '0'; expected a port from 1 to 65535.")]
     [InlineData("replica.http.host = home", "replica.http.host is 'home'; expected an address such as 127.0.0.1.")]
-    [InlineData("replica.view-timeout = soon", "replica.view-timeout is 'soon'; expected a duration such as 500ms, 5s or 1m.")]
+    [InlineData(
+        "replica.view-timeout = soon", "replica.view-timeout is 'soon'; expected a duration such as 500ms, 5s or 1m.")]
     [InlineData("replica.max-in-flight = 0", "replica.max-in-flight is '0'; expected a number above 0.")]
-    [InlineData("replica.members { \"node-4\" { host = \"::1\" } }", "replica.members.node-4.host is '::1'; expected the name or IPv4 address of a host.")]
-    [InlineData("creto.quorum.epoch = 1", "creto.quorum has members or an epoch; expected neither, because replica.members lists the members.")]
-    [InlineData("creto.quorum.members { node-2 = 1 }", "creto.quorum has members or an epoch; expected neither, because replica.members lists the members.")]
+    [InlineData(
+        "replica.members { \"node-4\" { host = \"::1\" } }",
+        "replica.members.node-4.host is '::1'; expected the name or IPv4 address of a host.")]
+    [InlineData(
+        "creto.quorum.epoch = 1",
+        "creto.quorum has members or an epoch; expected neither, because replica.members lists the members.")]
+    [InlineData(
+        "creto.quorum.members { node-2 = 1 }",
+        "creto.quorum has members or an epoch; expected neither, because replica.members lists the members.")]
     [InlineData("replica.cluster = maybe", "replica.cluster is 'maybe'; expected on or off.")]
-    [InlineData("replica.members { \"node-4\" { port = x } }", "replica.members.node-4.port is 'x'; expected a port from 1 to 65535.")]
-    [InlineData("replica.members { \"node-5\" { port = 1 } }", "replica.members.node-5.host is ''; expected the name or IPv4 address of a host.")]
-    [InlineData("replica.members { \"node-4\" { port = 5002 } }", "replica.members has node-2 and node-4 at 127.0.0.1:5002; expected an address of its own for each.")]
+    [InlineData(
+        "replica.members { \"node-4\" { port = x } }",
+        "replica.members.node-4.port is 'x'; expected a port from 1 to 65535.")]
+    [InlineData(
+        "replica.members { \"node-5\" { port = 1 } }",
+        "replica.members.node-5.host is ''; expected the name or IPv4 address of a host.")]
+    [InlineData(
+        "replica.members { \"node-4\" { port = 5002 } }",
+        "replica.members has node-2 and node-4 at 127.0.0.1:5002; expected an address of its own for each.")]
     [InlineData("replica.members { client { host = h, port = 1 } }", "replica.members has 'client'; " + OfNames)]
     [InlineData("replica.members { \"a/b\" { host = h, port = 1 } }", "replica.members has 'a/b'; " + OfNames)]
     public void An_invalid_setting_is_refused_in_one_sentence(string line, string sentence) =>

@@ -29,7 +29,8 @@ public sealed class ReplicaSessionTests : IDisposable
         session.Node.System!.Actors.ActorSelection($"/user/{actor}").Tell(Kill.Instance);
 
         Assert.Equal(
-            $"the actor {actor} has stopped, and the replica cannot run without it.", await ended.WaitAsync(Await.Limit));
+            $"the actor {actor} has stopped, and the replica cannot run without it.",
+            await ended.WaitAsync(Await.Limit));
         Assert.EndsWith("\"result\":\"failed\"}", (await session.StopAsync()).ToJson(), StringComparison.Ordinal);
     }
 }

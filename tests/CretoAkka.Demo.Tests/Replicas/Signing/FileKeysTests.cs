@@ -42,7 +42,10 @@ public sealed class FileKeysTests : IDisposable
 
         var refused = Assert.Throws<KeyFileException>(() => new FileKeys(_keys, "node-1", Members));
 
-        Assert.EndsWith("do not belong together: expected the two files of one key pair.", refused.Message, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "do not belong together: expected the two files of one key pair.",
+            refused.Message,
+            StringComparison.Ordinal);
     }
 
     [Theory]
@@ -54,7 +57,8 @@ public sealed class FileKeysTests : IDisposable
 
         var refused = Assert.Throws<KeyFileException>(() => new FileKeys(_keys, "node-1", Members));
 
-        Assert.EndsWith("have the same key: expected a different key for each replica.", refused.Message, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "have the same key: expected a different key for each replica.", refused.Message, StringComparison.Ordinal);
         Assert.Contains(_keys.PublicOf(other), refused.Message, StringComparison.Ordinal);
     }
 

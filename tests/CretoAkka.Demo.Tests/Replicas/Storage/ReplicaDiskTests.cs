@@ -133,7 +133,8 @@ public sealed class ReplicaDiskTests : IDisposable
         using var disk = Open(out var lost);
 
         Assert.Null(lost);
-        Assert.EndsWith("record of place 7 is damaged", Assert.Throws<InvalidDataException>(disk.Begin).Message, Sentence);
+        Assert.EndsWith(
+            "record of place 7 is damaged", Assert.Throws<InvalidDataException>(disk.Begin).Message, Sentence);
     }
 
     [Theory]
@@ -198,7 +199,8 @@ public sealed class ReplicaDiskTests : IDisposable
         Fill();
 
         var name = Assert.Throws<DiskException>(() => Open(out _, Owner with { Replica = "node-2" }));
-        var key = Assert.Throws<DiskException>(() => Open(out _, Owner with { PublicKey = [.. Enumerable.Repeat((byte)1, 32)] }));
+        var key = Assert.Throws<DiskException>(
+            () => Open(out _, Owner with { PublicKey = [.. Enumerable.Repeat((byte)1, 32)] }));
 
         Assert.Equal($"the store {File} belongs to node-1, so node-2 must not use it.", name.Message);
         Assert.StartsWith($"the store {File} belongs to another key of node-1;", key.Message, Sentence);
@@ -227,7 +229,8 @@ public sealed class ReplicaDiskTests : IDisposable
     private void Fill()
     {
         using var disk = Open(out _);
-        disk.Begin().Write([.. Enumerable.Range(1, 20).Select(sequence => Of(RecordKind.Accepted, sequence, $"content-{sequence}."))]);
+        disk.Begin().Write(
+            [.. Enumerable.Range(1, 20).Select(sequence => Of(RecordKind.Accepted, sequence, $"content-{sequence}."))]);
     }
 
     private void Overwrite(int from, int count)

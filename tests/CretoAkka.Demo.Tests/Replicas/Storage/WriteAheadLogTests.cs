@@ -49,7 +49,8 @@ public sealed class WriteAheadLogTests : IDisposable
 
         using var disk = Open("node-1", out var lost);
 
-        Assert.Contains("cannot be trusted: its write-ahead log is damaged before frame ", lost, StringComparison.Ordinal);
+        Assert.Contains(
+            "cannot be trusted: its write-ahead log is damaged before frame ", lost, StringComparison.Ordinal);
         Assert.True(disk.Begin().HasLostItsVotes);
         var kept = Assert.Single(Directory.GetFiles(_directory["node-1"], "killed.db.damaged-*-wal"));
         Assert.Equal(log, File.ReadAllBytes(kept));

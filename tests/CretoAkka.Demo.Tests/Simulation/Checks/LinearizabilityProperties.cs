@@ -12,7 +12,8 @@ public sealed class LinearizabilityProperties
 
     [Fact]
     public void The_linearizability_check_agrees_with_an_exhaustive_search() =>
-        Any.Array[1, 6].Seeded().Sample(operations => Linearizability.Holds(operations) == TryAll([.. operations], null));
+        Any.Array[1, 6].Seeded().Sample(
+            operations => Linearizability.Holds(operations) == TryAll([.. operations], null));
 
     // The reference model: tries every order consistent with real time, with and without unfinished operations.
     private static bool TryAll(List<Operation> left, string? value)

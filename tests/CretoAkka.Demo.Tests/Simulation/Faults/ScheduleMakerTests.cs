@@ -38,7 +38,8 @@ public sealed class ScheduleMakerTests
             var everywhere = schedule.Where(fault => fault.Nodes.Count == 0).ToList();
             Assert.All(everywhere, fault => Assert.Contains(
                 fault.Kind, new[] { FaultKind.Delay, FaultKind.Loss, FaultKind.Duplicate }));
-            Assert.All(everywhere.Where(fault => fault.Kind == FaultKind.Loss), fault => Assert.InRange(fault.Amount, 1, 5));
+            Assert.All(
+                everywhere.Where(fault => fault.Kind == FaultKind.Loss), fault => Assert.InRange(fault.Amount, 1, 5));
             Assert.True(Breaks(schedule.Except(everywhere), replicas, f));
         }
     }

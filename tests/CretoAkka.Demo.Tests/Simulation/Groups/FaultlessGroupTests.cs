@@ -14,7 +14,8 @@ public sealed class FaultlessGroupTests
     {
         const int operations = 20;
         // A STATUS that crosses an operation makes a replica fetch it, so none is due during the test.
-        var group = new SimulatedGroup(Settings(n, clients: 1, replica: ReplicaSettings.Default with { StatusInterval = TimeSpan.FromMinutes(1) }));
+        var group = new SimulatedGroup(Settings(
+            n, clients: 1, replica: ReplicaSettings.Default with { StatusInterval = TimeSpan.FromMinutes(1) }));
         for (var i = 0; i < operations; i++)
         {
             group.Perform(1);
@@ -29,7 +30,10 @@ public sealed class FaultlessGroupTests
             [MessageKind.Commit] = operations * n * (n - 1),
             [MessageKind.Reply] = operations * n,
         };
-        Assert.Equal(expected, group.Sent.Select(sent => sent.Message.Kind).Where(kind => kind != MessageKind.Status).CountBy(kind => kind).ToDictionary());
+        Assert.Equal(
+            expected,
+            group.Sent.Select(sent => sent.Message.Kind).Where(kind => kind != MessageKind.Status)
+                .CountBy(kind => kind).ToDictionary());
     }
 
     [Theory]
@@ -51,7 +55,8 @@ public sealed class FaultlessGroupTests
     [Fact]
     public void Requests_share_a_batch_while_a_proposal_is_in_flight()
     {
-        var group = new SimulatedGroup(Settings(clients: 20, replica: ReplicaSettings.Default with { MaxInFlight = 1, MaxBatch = 8 }));
+        var group = new SimulatedGroup(
+            Settings(clients: 20, replica: ReplicaSettings.Default with { MaxInFlight = 1, MaxBatch = 8 }));
         group.Perform(10);
         group.AssertConverges();
         Assert.Equal(200, group.Ledger.Commits);

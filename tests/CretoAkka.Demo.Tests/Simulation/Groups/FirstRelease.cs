@@ -21,7 +21,9 @@ internal static class FirstRelease
                 return [];
             input = new ReplicaInput.Receive(WithoutHalves(received));
         }
-        return [.. replica.Step(input, now).Select(output => Translate(output, replica.StableCheckpoint)).OfType<ReplicaOutput>()];
+        return [.. replica.Step(input, now)
+            .Select(output => Translate(output, replica.StableCheckpoint))
+            .OfType<ReplicaOutput>()];
     }
 
     private static ReplicaOutput? Translate(ReplicaOutput output, long stable) => output switch
@@ -32,7 +34,8 @@ internal static class FirstRelease
         _ => output,
     };
 
-    private static SignedMessage WithoutHalves(SignedMessage message) => message.Message is FetchByDigest { TakesHalves: true } fetch
-        ? SignedMessage.Sign(fetch with { TakesHalves = false }, new FastSigner(fetch.Sender))
-        : message;
+    private static SignedMessage WithoutHalves(SignedMessage message) =>
+        message.Message is FetchByDigest { TakesHalves: true } fetch
+            ? SignedMessage.Sign(fetch with { TakesHalves = false }, new FastSigner(fetch.Sender))
+            : message;
 }

@@ -39,7 +39,8 @@ public sealed class GroupProperties(ITestOutputHelper output)
     [Theory, MemberData(nameof(Runs))]
     public void Replicas_that_come_and_go_neither_stop_nor_divide_the_rest(int n, int seed)
     {
-        var (group, dice) = (Lossy(n, seed, ReplicaSettings.Default with { Window = 8, FetchBatch = 4 }), new Dice((ulong)seed));
+        var (group, dice) =
+            (Lossy(n, seed, ReplicaSettings.Default with { Window = 8, FetchBatch = 4 }), new Dice((ulong)seed));
         group.Begin(40);
         for (var i = 0; i < 20; i++)
         {
@@ -115,7 +116,8 @@ public sealed class GroupProperties(ITestOutputHelper output)
         group.CutOff.Clear();
         group.Perform(5, Hour);
         group.AssertConverges();
-        Assert.DoesNotContain(group.Rejected, r => r is { Authenticated: true, Verdict: not Verdict.Ignore } && r.Signer != twin);
+        Assert.DoesNotContain(
+            group.Rejected, r => r is { Authenticated: true, Verdict: not Verdict.Ignore } && r.Signer != twin);
     }
 
     [Theory, MemberData(nameof(Seeds))]
@@ -125,7 +127,8 @@ public sealed class GroupProperties(ITestOutputHelper output)
         group.Perform(10);
         group.AssertConverges();
         Assert.True(
-            group.Sent.Exists(sent => sent.Message is Committed) || group.Rejected.Exists(r => r is { Signer: "node-1", Verdict: Verdict.Reject }),
+            group.Sent.Exists(sent => sent.Message is Committed)
+                || group.Rejected.Exists(r => r is { Signer: "node-1", Verdict: Verdict.Reject }),
             "No backup was deceived and had to fetch, and none noticed a lie.");
         Assert.All(group.Replicas, replica => Assert.NotEqual(0, replica.View));
     }
@@ -155,7 +158,10 @@ public sealed class GroupProperties(ITestOutputHelper output)
     {
         const double share = 0.15;
         var dice = new Dice(~(ulong)seed);
-        var group = new SimulatedGroup(Settings(n, seed: seed, replica: settings), Reordering) { Lost = (_, _, _) => dice.Chance(share) };
+        var group = new SimulatedGroup(Settings(n, seed: seed, replica: settings), Reordering)
+        {
+            Lost = (_, _, _) => dice.Chance(share)
+        };
         foreach (var node in group.Nodes)
         {
             ReplicaInput? last = null;
@@ -164,7 +170,9 @@ public sealed class GroupProperties(ITestOutputHelper output)
                 if (input is not ReplicaInput.Receive)
                     return replica.Step(input, now);
                 (var again, last) = (last, input);
-                return again is not null && dice.Chance(share) ? [.. replica.Step(input, now), .. replica.Step(again, now)] : replica.Step(input, now);
+                return again is not null && dice.Chance(share)
+                    ? [.. replica.Step(input, now), .. replica.Step(again, now)]
+                    : replica.Step(input, now);
             };
         }
         return group;
@@ -183,7 +191,10 @@ public sealed class GroupProperties(ITestOutputHelper output)
         var node = dice.Of(group.Nodes);
         if (node.IsUp && dice.Chance(0.5))
             node.Stop();
-        else if (!node.IsUp && dice.Below(3) == 0 && recovering.Count < (group.Nodes.Count - 1) / 3 && recovering.Add(node))
+        else if (!node.IsUp
+            && dice.Below(3) == 0
+            && recovering.Count < (group.Nodes.Count - 1) / 3
+            && recovering.Add(node))
             group.Wipe(node.Id);
         else
             group.Restart(node.Id);

@@ -23,7 +23,8 @@ public sealed class LargeStateTests
         group.AssertConverges();
 
         Assert.NotEqual(0, group.Ledger.Transfers);
-        var largest = group.Sent.Where(sent => sent.Message is StateChunk or StateHalf).Max(sent => sent.Encoded.Length);
+        var largest = group.Sent.Where(sent => sent.Message is StateChunk or StateHalf)
+            .Max(sent => sent.Encoded.Length);
         Assert.InRange(largest, 8_000, (15 * 1024) + HeaderAndSignature);
     }
 
@@ -87,7 +88,8 @@ public sealed class LargeStateTests
 
     private static SimulatedGroup WithNode4Behind(params string[] ofFirstRelease)
     {
-        var settings = Settings(replica: ReplicaSettings.Default with { Window = 32, CheckpointInterval = 16, MaxBatch = 1 });
+        var settings = Settings(
+            replica: ReplicaSettings.Default with { Window = 32, CheckpointInterval = 16, MaxBatch = 1 });
         var group = new SimulatedGroup(settings with { Clients = settings.Clients with { ValueBytes = 8_000 } });
         foreach (var node in ofFirstRelease)
             group.Steps[node] = FirstRelease.Step;

@@ -14,7 +14,8 @@ public sealed class RecoveryTests
 {
     private static readonly TimeSpan Asking = TimeSpan.FromSeconds(1);
 
-    private static readonly ReplicaSettings Small = ReplicaSettings.Default with { Window = 8, CheckpointInterval = 4, FetchBatch = 4, MaxBatch = 1 };
+    private static readonly ReplicaSettings Small =
+        ReplicaSettings.Default with { Window = 8, CheckpointInterval = 4, FetchBatch = 4, MaxBatch = 1 };
 
     [Fact]
     public void A_replica_without_its_log_votes_again_two_windows_above_what_a_quorum_had_and_not_before()
@@ -98,11 +99,16 @@ public sealed class RecoveryTests
         // The first source that is asked lies.
         ReplicaOutput Falsify(ReplicaOutput output)
         {
-            if (output is not ReplicaOutput.SendTo { Message.Message: StateChunk chunk } send || chunk.Sender != (liar ??= chunk.Sender))
+            if (output is not ReplicaOutput.SendTo { Message.Message: StateChunk chunk } send
+                || chunk.Sender != (liar ??= chunk.Sender))
                 return output;
             var bytes = chunk.Content.Span.ToArray();
             bytes[^1] ^= 1;
-            return send with { Message = SignedMessage.Sign(new StateChunk(chunk.Sender, Bytes.Of(bytes)), new FastSigner(chunk.Sender)) };
+            return send with
+            {
+                Message = SignedMessage.Sign(
+                    new StateChunk(chunk.Sender, Bytes.Of(bytes)), new FastSigner(chunk.Sender))
+            };
         }
     }
 

@@ -37,7 +37,8 @@ internal sealed class SimulatedGroup
         _simulator.Start([.. faults.Select(ScheduleText.Parse)]);
     }
 
-    public static RunSettings Settings(int replicas = 4, int clients = 3, int seed = 1, ReplicaSettings? replica = null) => new()
+    public static RunSettings Settings(
+        int replicas = 4, int clients = 3, int seed = 1, ReplicaSettings? replica = null) => new()
     {
         Seed = (ulong)seed,
         Replicas = replicas,
@@ -51,7 +52,10 @@ internal sealed class SimulatedGroup
     public SimulatedNode this[string id] => Nodes.Single(node => node.Id == id);
 
     /// <summary>The replicas of the running, correct nodes.</summary>
-    public IEnumerable<Replica> Replicas => Nodes.Where(node => !_simulator.World.IsLying(node.Index)).Select(node => node.Replica).OfType<Replica>();
+    public IEnumerable<Replica> Replicas => Nodes
+        .Where(node => !_simulator.World.IsLying(node.Index))
+        .Select(node => node.Replica)
+        .OfType<Replica>();
 
     public AgreementLedger Ledger => _simulator.World.Ledger;
 
@@ -94,7 +98,9 @@ internal sealed class SimulatedGroup
             Assert.Fail($"At {Now}: {Answered} answered, {Ledger.Last} executed. {string.Join("; ", Replicas.Select(Describe))}");
     }
 
-    /// <summary>Asserts that all replicas reach the same state, and that the clients saw a linearizable history.</summary>
+    /// <summary>
+    /// Asserts that all replicas reach the same state, and that the clients saw a linearizable history.
+    /// </summary>
     public void AssertConverges(TimeSpan? limit = null)
     {
         RunUntil(() => Replicas.All(replica => replica.Executed == Ledger.Last), limit ?? TimeSpan.FromSeconds(30));
@@ -136,7 +142,9 @@ internal sealed class SimulatedGroup
     {
         if (input is ReplicaInput.Receive && CutOff.Contains(replica.Id))
             return [];
-        var outputs = Steps.TryGetValue(replica.Id, out var step) ? step(replica, input, now) : replica.Step(input, now);
+        var outputs = Steps.TryGetValue(replica.Id, out var step)
+            ? step(replica, input, now)
+            : replica.Step(input, now);
         Rejected.AddRange(outputs.OfType<ReplicaOutput.Rejected>());
         return [.. outputs.SelectMany(output => ForEachReceiver(replica.Id, output)).Where(output => output switch
         {
@@ -146,9 +154,10 @@ internal sealed class SimulatedGroup
         })];
     }
 
-    private IEnumerable<ReplicaOutput> ForEachReceiver(string from, ReplicaOutput output) => output is ReplicaOutput.Broadcast broadcast
-        ? Nodes.Where(node => node.Id != from).Select(node => new ReplicaOutput.SendTo(node.Id, broadcast.Message))
-        : [output];
+    private IEnumerable<ReplicaOutput> ForEachReceiver(string from, ReplicaOutput output) =>
+        output is ReplicaOutput.Broadcast broadcast
+            ? Nodes.Where(node => node.Id != from).Select(node => new ReplicaOutput.SendTo(node.Id, broadcast.Message))
+            : [output];
 
     private bool TrySend(string from, string to, SignedMessage message)
     {

@@ -30,7 +30,8 @@ public sealed class ViewChangeTests
         group.Perform(10);
         group.AssertConverges();
         Assert.All(group.Replicas, r => Assert.Equal((1, true), (r.View, r.InView)));
-        Assert.Equal(["node-2"], group.Sent.Where(sent => sent.Message is PrePrepare).Select(sent => sent.Signer).Distinct());
+        Assert.Equal(
+            ["node-2"], group.Sent.Where(sent => sent.Message is PrePrepare).Select(sent => sent.Signer).Distinct());
     }
 
     [Fact]
@@ -72,7 +73,11 @@ public sealed class ViewChangeTests
     public void A_request_that_only_one_backup_hears_of_is_executed()
     {
         // The gateway has the fifth address.
-        var group = new SimulatedGroup(Settings(clients: 1), "0s for ever cut node-5 node-1", "0s for ever cut node-5 node-2", "0s for ever cut node-5 node-4");
+        var group = new SimulatedGroup(
+            Settings(clients: 1),
+            "0s for ever cut node-5 node-1",
+            "0s for ever cut node-5 node-2",
+            "0s for ever cut node-5 node-4");
         group.RunFor(TimeSpan.Zero);
         group.Perform(3);
         group.AssertConverges();

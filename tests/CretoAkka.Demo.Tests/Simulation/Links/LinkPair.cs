@@ -5,7 +5,9 @@ using CretoAkka.Simulation.Links;
 
 namespace CretoAkka.Simulation.Tests.Links;
 
-/// <summary>A link and its receiver with an open session. The test decides which frames arrive, and in which order.</summary>
+/// <summary>
+/// A link and its receiver with an open session. The test decides which frames arrive, and in which order.
+/// </summary>
 internal sealed class LinkPair : ILinkHost
 {
     private readonly Queue<LinkMessage> _toReceiver = new();
@@ -38,7 +40,9 @@ internal sealed class LinkPair : ILinkHost
         Delivered.Add(parcel.Number);
     }
 
-    /// <summary>Sends a message, and returns its frames. They are lost unless the test passes them to <see cref="Receive"/>.</summary>
+    /// <summary>
+    /// Sends a message, and returns its frames. They are lost unless the test passes them to <see cref="Receive"/>.
+    /// </summary>
     public LinkMessage[] Send(int bytes = 10, MessageClass of = MessageClass.Normal)
     {
         var message = SignedMessage.Sign(new StateChunk("a", Bytes.Of(new byte[bytes])), new FastSigner("a"));

@@ -71,7 +71,8 @@ internal static class PatchedSources
         using var stream = new MemoryStream();
         var built = Assembly.Load(compilation.AssemblyName!);
         var resources = built.GetManifestResourceNames()
-            .Select(name => new ResourceDescription(name, () => built.GetManifestResourceStream(name)!, isPublic: true));
+            .Select(name => new ResourceDescription(
+                name, () => built.GetManifestResourceStream(name)!, isPublic: true));
         var result = compilation.Emit(stream, manifestResources: resources);
         Assert.True(
             result.Success, string.Join('\n', result.Diagnostics.Where(d => d.Severity == DiagnosticSeverity.Error)));

@@ -25,7 +25,8 @@ public sealed class FailureReportTests
         Assert.StartsWith($"{enough} of {all.Count} events are enough", lines[2], StringComparison.Ordinal);
         Assert.InRange(enough, 0, all.Count);
         var shrunk = lines[3..(3 + enough)].Select(line => ScheduleText.Parse(line.Trim())).ToList();
-        Assert.Subset(all.Select(fault => fault.ToString()).ToHashSet(), shrunk.Select(fault => fault.ToString()).ToHashSet());
+        Assert.Subset(
+            all.Select(fault => fault.ToString()).ToHashSet(), shrunk.Select(fault => fault.ToString()).ToHashSet());
         Assert.Equal("liveness", Simulator.Run(settings, shrunk).Violation?.Rule);
         Assert.StartsWith("  liveness: ", lines[3 + enough], StringComparison.Ordinal);
         Assert.Equal($"run it again: creto simulate --replay {settings.Seed} --replicas 4 --mode liveness", lines[^1]);

@@ -3,7 +3,9 @@ using System.Diagnostics;
 
 namespace CretoAkka.EndToEnd.Tests.Samples.Raft;
 
-/// <summary>Three processes of the sample RaftNode, and a client that writes to their leader 25 times a second.</summary>
+/// <summary>
+/// Three processes of the sample RaftNode, and a client that writes to their leader 25 times a second.
+/// </summary>
 internal sealed class RaftGroup : IAsyncDisposable
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
@@ -41,7 +43,9 @@ internal sealed class RaftGroup : IAsyncDisposable
         await SettleAsync();
     }
 
-    /// <summary>Waits until every member has the writes so far, and the group has committed more for a second.</summary>
+    /// <summary>
+    /// Waits until every member has the writes so far, and the group has committed more for a second.
+    /// </summary>
     public async Task SettleAsync()
     {
         await Task.WhenAll(Members.Select(CatchUpAsync));

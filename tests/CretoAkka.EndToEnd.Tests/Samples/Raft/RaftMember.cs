@@ -45,7 +45,10 @@ internal sealed class RaftMember(int port, string[] arguments) : IAsyncDisposabl
     {
         try
         {
-            using var request = new HttpRequestMessage(method, path) { Content = new ByteArrayContent(new byte[bytes]) };
+            using var request = new HttpRequestMessage(method, path)
+            {
+                Content = new ByteArrayContent(new byte[bytes])
+            };
             using var response = await _http.SendAsync(request);
             return response.IsSuccessStatusCode;
         }

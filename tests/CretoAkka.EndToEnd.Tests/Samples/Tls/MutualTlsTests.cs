@@ -86,7 +86,8 @@ public sealed class MutualTlsTests : IDisposable
         await using var stream = new SslStream(client.GetStream(), false, (_, shown, _, _) => shown is not null);
         await Assert.ThrowsAnyAsync<IOException>(async () =>
         {
-            await stream.AuthenticateAsClientAsync(new SslClientAuthenticationOptions { TargetHost = Here }, limit.Token);
+            await stream.AuthenticateAsClientAsync(
+                new SslClientAuthenticationOptions { TargetHost = Here }, limit.Token);
             if (await stream.ReadAsync(new byte[1], limit.Token) == 0)
                 throw new EndOfStreamException();
         });
