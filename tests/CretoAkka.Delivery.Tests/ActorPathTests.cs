@@ -6,7 +6,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Delivery.Tests;
 
-/// <summary>The node a reaches other actors of b than its target.</summary>
+/// <summary>Node a sends to actors of node b other than the target.</summary>
 public sealed class ActorPathTests : TwoNodes
 {
     private IActorRef Log => A.Circuits.GetActor("b", "/user/log");

@@ -257,7 +257,7 @@ public sealed class AskTests : TwoNodes
 
     internal sealed record Answer(int Number);
 
-    // Keeps the result of each Ask from its router, so that a failure cannot end the process of the tests.
+    // Hides the result of each Ask from the router, so that a failure cannot crash the test process.
     private sealed class WatchedRoutee(IActorRef actor) : ActorRefRoutee(actor)
     {
         public ConcurrentQueue<Task> Asks { get; } = [];

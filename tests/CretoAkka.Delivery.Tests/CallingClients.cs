@@ -2,7 +2,7 @@ using CretoAkka.Calls;
 
 namespace CretoAkka.Delivery.Tests;
 
-/// <summary>Three nodes that only call the members: directly, by permits, and by the loop of the manual.</summary>
+/// <summary>Three client nodes that call the members: directly, with permits, and with the manual's failover loop.</summary>
 internal sealed class CallingClients(Group group)
 {
     private readonly PeerCircuits _direct = Start(group, "direct");
@@ -12,7 +12,7 @@ internal sealed class CallingClients(Group group)
     /// <summary>When the last of the hung requests times out.</summary>
     public TimeSpan LastDeadline { get; private set; }
 
-    /// <summary>Lets each client make its requests, and returns those that did not work.</summary>
+    /// <summary>Makes each client's requests, and returns the failed ones.</summary>
     public List<string> Request()
     {
         List<string> failed =
@@ -20,7 +20,7 @@ internal sealed class CallingClients(Group group)
             .. group.Names.Where(name => !Call(_direct, name)).Select(name => $"a call to {name}"),
             .. group.Names.Where(name => !UsePermit(name)).Select(name => $"a permit for {name}"),
         ];
-        // With few candidates, all of them are often away at once.
+        // With only two candidates, both are often down at once.
         if (!_loop.SelectAlternatives(failed: "a", ["b", "c"]).Any(peer => Call(_loop, peer.Value)))
             failed.Add("the loop over the alternatives");
         return failed;

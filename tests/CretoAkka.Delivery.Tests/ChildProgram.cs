@@ -2,7 +2,7 @@ using CretoAkka.Delivery.Tests.Twins;
 
 namespace CretoAkka.Delivery.Tests;
 
-/// <summary>This assembly as a program, for tests that may end their process or that set up the runtime.</summary>
+/// <summary>The entry point of a child process, for tests that may crash or need their own runtime settings.</summary>
 internal static class ChildProgram
 {
     public static string Path => typeof(ChildProgram).Assembly.Location;

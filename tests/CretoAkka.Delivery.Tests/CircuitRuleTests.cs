@@ -9,7 +9,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Delivery.Tests;
 
-/// <summary>Rules of one circuit, and the limits that the manual states beside them.</summary>
+/// <summary>Rules of one circuit, and their documented limitations.</summary>
 public sealed class CircuitRuleTests : ThreeMembers
 {
     [Fact]

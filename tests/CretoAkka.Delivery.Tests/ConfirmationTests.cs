@@ -4,7 +4,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Delivery.Tests;
 
-/// <summary>With <c>ack = processed</c>, a delivery that is never confirmed ends, and the link goes on.</summary>
+/// <summary>With <c>ack = processed</c>, a delivery that is never confirmed does not block the link forever.</summary>
 [Trait("Decision", "D30")]
 public sealed class ConfirmationTests : TwoNodes
 {

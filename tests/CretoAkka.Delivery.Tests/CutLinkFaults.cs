@@ -1,8 +1,8 @@
 namespace CretoAkka.Delivery.Tests;
 
 /// <summary>
-/// Cuts the link between a and b for good, in one direction or both, perhaps after it has flapped. Then one of their
-/// two carriers dies, hangs or lies. The lies go on for good too.
+/// Cuts the link between a and b permanently, in one direction or both, sometimes after it has flapped. Then one of the
+/// two relay nodes dies, hangs or turns Byzantine. A Byzantine relay never recovers.
 /// </summary>
 internal sealed class CutLinkFaults(Group group, Random random) : IFaults
 {
@@ -65,7 +65,7 @@ internal sealed class CutLinkFaults(Group group, Random random) : IFaults
     private byte[]? Lie(byte[] hop, int kind)
     {
         if (hop.Length < 400)
-            return hop; // A ping, an acknowledgement, or a frame with little in it.
+            return hop; // A ping, an acknowledgement, or another small frame.
         if (kind == 2 || !group.Scenario.HasKeys)
             return kind == 3 && random.Next(2) == 0 ? hop : null;
         hop[^30] ^= (byte)random.Next(kind == 3 ? 0 : 1, 2);

@@ -79,7 +79,7 @@ internal sealed class Faults(Group group, Random random, Random timing) : IFault
         group.For(duration, on => (pipe.Loss, pipe.Repetition, pipe.Reordering) = on ? (loss, 0.2, 0.2) : (0, 0, 0));
     }
 
-    // Either the connection breaks with what is in it, or a second one is opened and closed again.
+    // Either the connection breaks and loses its frames, or a second one is opened and closed again.
     private void ReplaceConnection(string from, string to, TimeSpan duration)
     {
         if (!group.Scenario.OwnConnections)

@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace CretoAkka.Delivery.Tests;
 
-/// <summary>A target that passes everything on.</summary>
+/// <summary>A target that forwards every message.</summary>
 internal sealed class Forwarder(IActorRef to) : UntypedActor
 {
     public static Props To(IActorRef to) => Props.Create(() => new Forwarder(to));

@@ -5,7 +5,7 @@ using CretoAkka.Quorums;
 
 namespace CretoAkka.Delivery.Tests;
 
-/// <summary>Peers that the server a has added on first use, and that have gone.</summary>
+/// <summary>Peers that server a added on first use, and that have since disappeared.</summary>
 [Trait("Decision", "D19")]
 public sealed class GonePeerTests : TwoNodes
 {

@@ -6,7 +6,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Delivery.Tests;
 
-/// <summary>Real nodes in virtual time, with an application that sends each message once and records all.</summary>
+/// <summary>Real nodes in virtual time, with an application that sends each message once and keeps a journal.</summary>
 internal sealed class Group : IDisposable
 {
     public const string TargetName = "target";
@@ -49,7 +49,7 @@ internal sealed class Group : IDisposable
 
     public PeerCircuits this[string name] => Network.Nodes[name].Circuits;
 
-    /// <summary>Returns the peers that stand for a node. The last one leads to its log.</summary>
+    /// <summary>Returns the peer names for a node. The last peer addresses its log actor.</summary>
     public string[] PeersAt(string node) => Scenario.Layout == Layout.AsPeers ? [node, $"{node}-{LogName}"] : [node];
 
     public PendingLedger LedgerOf(string from, string to) =>
@@ -84,7 +84,7 @@ internal sealed class Group : IDisposable
 
     public void Pass(TimeSpan span) => Network.Pass(span, Step);
 
-    /// <summary>Gives a node its peer: by its address, or with a new connection.</summary>
+    /// <summary>Adds a peer to a node, by address or with a new connection.</summary>
     public void Join(string from, string to)
     {
         if (Scenario.OwnConnections)

@@ -1,6 +1,6 @@
 namespace CretoAkka.Delivery.Tests;
 
-/// <summary>What goes wrong during one run.</summary>
+/// <summary>Injects the faults of one run.</summary>
 internal interface IFaults
 {
     /// <summary>The number of faults so far.</summary>

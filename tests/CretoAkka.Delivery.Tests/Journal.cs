@@ -3,7 +3,7 @@ using CretoAkka.Core.Queues;
 
 namespace CretoAkka.Delivery.Tests;
 
-/// <summary>The application's own record of what it sent and received, and the promises checked against it.</summary>
+/// <summary>Records the messages that the application sent and received, and checks the delivery guarantees.</summary>
 internal sealed class Journal
 {
     private readonly List<Message> _sent = [];
@@ -45,12 +45,12 @@ internal sealed class Journal
 
     public void AddErrors(VirtualNode node) => _errors.AddRange(node.Errors.Select(error => $"error: {error}"));
 
-    /// <summary>Adds the ledger of a link that ends. What is pending ends with the peer, or with the process.</summary>
+    /// <summary>Adds the final ledger of a link. Pending messages count as shut down or removed.</summary>
     public void EndLink(string from, string to, PendingLedger ledger, bool isKilled) =>
         _ledgers[(from, to)] = _ledgers.GetValueOrDefault((from, to))
             + (isKilled ? ledger with { ShutDown = ledger.Pending } : ledger with { Removed = ledger.Pending });
 
-    /// <summary>Returns the broken promises. Call it after <see cref="EndLink"/> for every link.</summary>
+    /// <summary>Returns the violated guarantees. Call it after <see cref="EndLink"/> for every link.</summary>
     /// <param name="scenario">The scenario of the run.</param>
     /// <param name="last">Messages that were sent after the last fault.</param>
     /// <param name="killed">A node whose links may lose messages even in a gentle run, or null.</param>
@@ -109,7 +109,7 @@ internal sealed class Journal
             yield return $"ledger: {arrived} arrived, but only {ledger.Delivered} were delivered";
         if (missing.Count > givenUp)
             yield return $"unreported: {missing.Count} are missing, but only {givenUp} were given up";
-        // Events have a rate limit, so the ledger must account for the messages that none names.
+        // Events are rate-limited, so the ledger must account for missing messages that have no event.
         var unnamed = missing.Count(message => !message.MayBeReplaced && !_dropped.ContainsKey(message.Number));
         var named = missing.Count(message => _dropped.ContainsKey(message.Number));
         if (unnamed + named > givenUp - ledger.Superseded)
@@ -118,7 +118,7 @@ internal sealed class Journal
             yield return $"refused: {ledger.Refused} messages";
     }
 
-    /// <summary>What one process has received.</summary>
+    /// <summary>The messages that one process has received.</summary>
     internal sealed class Inbox(string node, ConcurrentDictionary<int, bool> ignored)
     {
         public string Node => node;

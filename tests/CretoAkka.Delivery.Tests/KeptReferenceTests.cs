@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace CretoAkka.Delivery.Tests;
 
-/// <summary>A reference from <c>GetActor</c> whose peer leaves, and names that lead to no peer.</summary>
+/// <summary>References from <c>GetActor</c> whose peer leaves, and names that match no peer.</summary>
 [Trait("Decision", "D19")]
 public sealed class KeptReferenceTests : TwoNodes
 {

@@ -90,7 +90,7 @@ public sealed class LearnerTests : TwoNodes
         Assert.Equal([7], Numbers);
     }
 
-    // The others still take a for a voter, as they do until its removal reaches their logs.
+    // The others still treat node a as a voter, as they would until its removal reaches their logs.
     private void StartGroup(bool isLearner, string hocon = "")
     {
         Start(Crash + "creto.quorum.members { a = 1, b = 1, c = 1, d = 1 }\n" + hocon, "abcd");

@@ -4,7 +4,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Delivery.Tests;
 
-/// <summary>The window on links that are long, in virtual time and with unlimited bandwidth.</summary>
+/// <summary>The send window on high-latency links, in virtual time and with unlimited bandwidth.</summary>
 [Trait("Decision", "D15")]
 public sealed class LongLinkTests : TwoNodes
 {

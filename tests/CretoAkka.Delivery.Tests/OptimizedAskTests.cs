@@ -34,7 +34,7 @@ public sealed class OptimizedAskTests
         Assert.Equal($"{2 * Rounds * AsksPerRound} refused, {3 * Rounds * AsksPerRound} wait", child.AllOutput.Trim());
     }
 
-    /// <summary>Runs in the child.</summary>
+    /// <summary>Runs in the child process.</summary>
     internal static async Task<int> RunAsync()
     {
         using var network = new VirtualNetwork { Hocon = "creto.circuit-breaker.fallback.max-queue-size = 10000" };

@@ -111,7 +111,7 @@ internal sealed class OutageRun(Group group, Random random)
         if (published is PeerRecovered && !_unannounced.Remove((node, peer)))
             _problems.Add($"twice: at {Now}, {node.Name} announced {peer}, which had not failed");
 
-        // A node that has just hung itself could not notice anything, and finds old answers.
+        // Skip a node that has just hung: it could not detect failures meanwhile, and now reads stale replies.
         if (published is CircuitClosed or PeerRecovered
             && Now - _lastUp[peer.Value] > TimeToNotice && Now - _lastDown.GetValueOrDefault(node.Name) > TimeToNotice)
             _problems.Add($"dead: at {Now}, {node.Name} published {published.GetType().Name} for {peer}");

@@ -6,8 +6,8 @@ namespace CretoAkka.Delivery.Tests;
 /// Checks that a peer that is never cut off has no overflow, unless the total or a limit that the user set is reached.
 /// </summary>
 /// <remarks>
-/// The check keeps its own account of what may be waiting: for each peer that is not cut off, the bytes that waited at
-/// the last look and all that was sent since. Queues of peers that are cut off do not count, because they must give way.
+/// The check keeps its own upper bound of the queued bytes: for each peer that is not cut off, the bytes queued at the
+/// last step plus those sent since. Queues of cut-off peers do not count, because their messages are evicted first.
 /// </remarks>
 internal sealed class OverflowCheck(Group group)
 {

@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace CretoAkka.Delivery.Tests;
 
-/// <summary>The exception to the delivery guarantee that needs a link on which frames overtake each other.</summary>
+/// <summary>An exception to the delivery guarantee that occurs only on a link that reorders frames.</summary>
 [Trait("Decision", "D29")]
 public sealed class OvertakenBulkTests : TwoNodes
 {

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace CretoAkka.Delivery.Tests;
 
-/// <summary>One direction of a connection in memory. It can be worse than any connection is allowed to be.</summary>
+/// <summary>One direction of an in-memory connection. It can lose, duplicate, reorder and corrupt frames.</summary>
 internal sealed class Pipe(Random random) : IPeerConnection
 {
     private readonly ConcurrentQueue<ReadOnlyMemory<byte>> _written = new();
@@ -22,7 +22,7 @@ internal sealed class Pipe(Random random) : IPeerConnection
     /// <summary>The share of frames that arrive behind later ones.</summary>
     public double Reordering { get; set; }
 
-    /// <summary>Returns what the sender really writes in place of a frame. Null means nothing.</summary>
+    /// <summary>Returns the bytes to send in place of a frame, or null to drop the frame.</summary>
     public Func<byte[], byte[]?>? Lie { get; set; }
 
     public void Send(ReadOnlyMemory<byte> frame) => _written.Enqueue(frame);

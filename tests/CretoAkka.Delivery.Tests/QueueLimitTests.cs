@@ -443,7 +443,8 @@ public sealed class QueueLimitTests : TwoNodes
         Assert.Equal((CircuitState.Open, 2), (State, Stats.Ledger.Delivered));
     }
 
-    // More messages may leave in so many batches that the next one must wait for the probe interval, as in the next test.
+    // The counts are small: more messages may take so many batches that the next batch must wait for the probe
+    // interval, as in the next test.
     [Theory]
     [InlineData(1)]
     [InlineData(2)]

@@ -1,6 +1,6 @@
 namespace CretoAkka.Delivery.Tests;
 
-/// <summary>What the circuits tell the application during overlapping outages, and after them.</summary>
+/// <summary>The states and events that the application sees during and after overlapping outages.</summary>
 [Trait("Decision", "D13")]
 [Trait("Category", "CpuBound")]
 public sealed class RecoveryProperties

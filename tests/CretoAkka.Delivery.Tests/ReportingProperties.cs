@@ -6,8 +6,9 @@ namespace CretoAkka.Delivery.Tests;
 
 /// <summary>One history goes to three circuits: as calls, as permits, and as reported outcomes.</summary>
 /// <remarks>
-/// The histories avoid the documented differences. Only calls and permits have a deadline (D2), earn early probes (D25),
-/// are a last resort (D13) and outrank pings (D4). So no work times out, the quorum holds, and no peer has a session.
+/// The histories avoid the documented differences. Only calls and permits have a deadline (D2), earn early probes
+/// (D25), are a last resort (D13) and outrank pings (D4). So no work times out, the quorum holds, and no peer has a
+/// session.
 /// </remarks>
 [Trait("Decision", "D8")]
 [Trait("Category", "CpuBound")]

@@ -1,12 +1,12 @@
 namespace CretoAkka.Delivery.Tests;
 
-/// <summary>What stays the same during one run.</summary>
+/// <summary>The fixed parameters of one run.</summary>
 /// <param name="Nodes">The number of nodes.</param>
 /// <param name="OwnConnections">Whether frames cross <see cref="IPeerConnection"/>, not the virtual network.</param>
 /// <param name="HasKeys">Whether sessions are authenticated.</param>
 /// <param name="Confirms">Whether <c>ack</c> is <c>processed</c>.</param>
 /// <param name="Relays">Whether some messages are relayed.</param>
-/// <param name="IsGentle">Whether all faults end within the grace period and keep the processes, so that nothing may be lost.</param>
+/// <param name="IsGentle">Whether all faults end within the grace period and leave the processes running, so that no message may be lost.</param>
 /// <param name="QueueBytes">The limit of a queue, if the run sets one.</param>
 /// <param name="TotalBytes">The limit of all queues of a node, if the run sets one.</param>
 internal sealed record Scenario(

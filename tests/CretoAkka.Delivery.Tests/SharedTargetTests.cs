@@ -5,7 +5,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Delivery.Tests;
 
-/// <summary>The messages of a wait in a target's mailbox behind others, which the target confirms one by one.</summary>
+/// <summary>Messages from node a wait in a target's mailbox behind others, which it confirms one by one.</summary>
 [Trait("Decision", "D30")]
 public sealed class SharedTargetTests : TwoNodes
 {

@@ -140,7 +140,7 @@ public sealed class SlowConfirmationTests : TwoNodes
     public void Messages_flow_again_soon_after_a_target_has_lost_a_whole_window_without_stopping(double outage, double within)
     {
         Send(0, 3000);
-        Pass(outage); // As behind a supervisor whose child has stopped.
+        Pass(outage); // The target loses messages meanwhile, like a supervisor whose child has stopped.
         var lost = Confirm(int.MaxValue, static _ => false);
 
         Network.PassUntil(() => Stats.Ledger.Delivered == 3000 - lost, Seconds(within), () => Confirm(int.MaxValue, static _ => true));

@@ -636,7 +636,7 @@ public sealed class StuckActorTests : TwoNodes
         Pass(3);
     }
 
-    // Returns the sender that a sees for an actor of b. That actor records its replies in B.Received.
+    // Returns the sender reference that node a sees for an actor of b. The actor records replies in B.Received.
     private IActorRef AskFromAnActor()
     {
         B.Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
@@ -651,13 +651,13 @@ public sealed class StuckActorTests : TwoNodes
         Pass(1.5);
     }
 
-    /// <summary>Akka creates it by its name.</summary>
+    /// <summary>A mailbox type that Akka instantiates by name.</summary>
     public sealed class NewestFirst(Settings settings, Config config) : UnboundedPriorityMailbox(settings, config)
     {
         protected override int PriorityGenerator(object message) => message is int number ? -number : 0;
     }
 
-    // Each message takes until the test lets it finish.
+    // Holds each message until the test lets it finish.
     private sealed class Handler
     {
         private volatile TaskCompletionSource _current = new();

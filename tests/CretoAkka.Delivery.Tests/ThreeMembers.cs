@@ -1,6 +1,6 @@
 namespace CretoAkka.Delivery.Tests;
 
-/// <summary>Tests of the members a, b and c, of which a may cut off one.</summary>
+/// <summary>Tests with the members a, b and c. Node a may cut off one of the others.</summary>
 public abstract class ThreeMembers : TwoNodes
 {
     protected const string Members = "creto.quorum { fault-model = crash, members { a = 1, b = 1, c = 1 } }";

@@ -43,7 +43,8 @@ internal sealed class Traffic(Group group, Random random)
         select Send(link.From, link.To, 1000, new() { Class = of }, isPlain: true),
     ];
 
-    // A connection that ends gives only five seconds of grace, so such a run stays below the limit of a peer that is cut off.
+    // A closed connection has a grace period of only five seconds. So a gentle run over the application's own
+    // connections stays below the queue limit of a cut-off peer.
     private void Burst(string from, string to)
     {
         var isCareful = group.Scenario is { IsGentle: true, OwnConnections: true } && group[from].GetMessages(to).Queued > 0;

@@ -191,7 +191,7 @@ internal sealed class ChangeRun(RaftGroup group, Random random)
         return name;
     }
 
-    // Either the process or its entry in the log comes first.
+    // The process starts either before or after its configuration entry is committed.
     private void StartAndConfigure(string name, bool isVoter)
     {
         if (Toss())

@@ -5,7 +5,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Delivery.Tests.Raft;
 
-/// <summary>What the section "Changing members" of docs/raft.md says, with the settings of that page.</summary>
+/// <summary>Checks the section "Changing members" of docs/raft.md, with the settings of that page.</summary>
 public sealed class ChangingMembersTests : IDisposable
 {
     private const int Chunks = 200;

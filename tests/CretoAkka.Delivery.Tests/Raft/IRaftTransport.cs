@@ -3,7 +3,7 @@ using static CretoAkka.Delivery.Tests.Raft.RaftProtocol;
 
 namespace CretoAkka.Delivery.Tests.Raft;
 
-/// <summary>All that differs between a Raft with circuits and one without.</summary>
+/// <summary>The only part that differs between a Raft with circuits and one without.</summary>
 internal interface IRaftTransport
 {
     void OnMembersChanged(Member[] members);

@@ -2,7 +2,7 @@ using static CretoAkka.Delivery.Tests.Raft.RaftProtocol;
 
 namespace CretoAkka.Delivery.Tests.Raft;
 
-/// <summary>The single steps of a change. Each step waits for its result, as an operator would.</summary>
+/// <summary>The individual steps of a change. Each step waits for its result, as an operator would.</summary>
 internal sealed class RaftOperator(RaftGroup group)
 {
     public string Leader => group.Leader!.Name;
@@ -42,14 +42,14 @@ internal sealed class RaftOperator(RaftGroup group)
         AwaitWrite();
     }
 
-    /// <summary>Waits until an entry is committed that no log holds yet.</summary>
+    /// <summary>Waits for the commit of a new entry, one that is not yet in any log.</summary>
     public void AwaitWrite()
     {
         var written = group.Disks.Values.Max(disk => disk.Log.Count);
         group.PassUntil(() => group.Committed > written);
     }
 
-    /// <summary>Waits until a member has all that is committed now, and the leader has heard so.</summary>
+    /// <summary>Waits until a member has all entries committed so far, and the leader knows it.</summary>
     public void AwaitCatchUp(string name)
     {
         var committed = group.Committed;

@@ -3,7 +3,7 @@ namespace CretoAkka.Delivery.Tests.Twins;
 /// <summary>A program for three nodes. Each round starts when all messages of the previous round are handled.</summary>
 internal sealed record ActorProgram(IReadOnlyList<Round> Rounds)
 {
-    /// <summary>Lists the steps as a tree. The numbers on the way to a step are the ID of its messages.</summary>
+    /// <summary>Lists the steps as a tree. The numbers on the path to a step form the ID of its messages.</summary>
     public override string ToString() => string.Join('\n', Rounds.SelectMany((round, i) => round.Describe(i + 1)));
 }
 
@@ -16,7 +16,7 @@ internal sealed record Round(Death? Death, IReadOnlyList<Flow> Flows)
         .Prepend($"Round {number}{Death}");
 }
 
-/// <summary>The end of a node.</summary>
+/// <summary>The shutdown of a node.</summary>
 /// <param name="IsNoticed">Whether the next round waits until the circuits to the node are open.</param>
 internal sealed record Death(char Node, bool IsNoticed)
 {

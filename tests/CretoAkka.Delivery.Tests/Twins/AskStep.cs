@@ -1,6 +1,6 @@
 namespace CretoAkka.Delivery.Tests.Twins;
 
-/// <summary>Starts some Asks at once, and awaits them in the handler or pipes their end to the actor.</summary>
+/// <summary>Starts several Asks at once, and awaits them in the handler or pipes their completion to the actor.</summary>
 internal sealed class AskStep(ActorName to, int count, int size, bool awaits) : Step
 {
     public override void Run(Turn turn)
@@ -16,7 +16,7 @@ internal sealed class AskStep(ActorName to, int count, int size, bool awaits) : 
     public override string ToString() => $"Ask {to} {count} x {size}, and {(awaits ? "await" : "PipeTo")}";
 }
 
-/// <summary>An Ask that ends at a dead node. No reply can come, so its timeout may be short.</summary>
+/// <summary>An Ask to a dead node. No reply can come, so its timeout may be short.</summary>
 internal sealed class UnansweredAskStep(ActorName to) : Step
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(100);

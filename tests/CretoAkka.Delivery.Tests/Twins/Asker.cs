@@ -22,7 +22,7 @@ internal sealed class Asker(ProgramActor actor)
         Log(letter, await ResultOfAsync(AskOnceAsync(router, letter, LongTimeout), isRouted: true));
 
     // On a busy machine, the circuit of a healthy peer can open too. A refused Ask was never sent, so it is repeated.
-    // The repetition has lost its place among the actor's other messages.
+    // The retry is no longer ordered with the actor's other messages.
     private async Task<Note?> AskUntilAdmittedAsync(ActorName to, Letter letter, TimeSpan timeout)
     {
         var (from, network) = (actor.Name.Node, World.Network);

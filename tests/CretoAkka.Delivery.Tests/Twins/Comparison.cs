@@ -27,7 +27,7 @@ internal sealed class Comparison(RunLog plain, RunLog circuits)
             select new Fault(kind, observation.Key + (observation.Value > 1 ? $", {observation.Value} times" : ""));
     }
 
-    // A run that hung has logged what its round lacks. That it also lacks the later rounds says nothing new.
+    // A hung run has logged the events missing from its last round. Do not report the later rounds as missing too.
     private IEnumerable<Fault> Faults() =>
     [
         .. plain.Faults.Select(fault => fault with { Kind = $"The test is wrong. Over Akka.Remote: {fault.Kind}" }),

@@ -6,7 +6,7 @@ namespace CretoAkka.Delivery.Tests.Twins;
 /// </summary>
 internal static class Difference
 {
-    /// <summary>An open circuit refuses it. The program asks again, unless the peer is dead.</summary>
+    /// <summary>An open circuit refuses the Ask. The program asks again, unless the peer is dead.</summary>
     public const string DirectAsk = "A direct `Ask`";
 
     /// <summary>No program restarts a node.</summary>
@@ -19,15 +19,15 @@ internal static class Difference
     public const string SenderPath = "`Sender.Path`";
 
     /// <summary>
-    /// It returns by way of the forwarding node. So it has no order among the direct messages of its author, and the
+    /// The reply returns through the forwarding node. So it is not ordered with its author's direct messages, and the
     /// senders of request and reply belong to the forwarding node.
     /// </summary>
     public const string ForwardedReply = "A reply to a forwarded request";
 
-    /// <summary>It may pass them, but only in a round in which the link was blocked.</summary>
+    /// <summary>A reply may overtake earlier messages, but only in a round in which the link was blocked.</summary>
     public const string BlockedReply = "A reply behind blocked messages";
 
-    /// <summary>A reply may pass a message to another actor, if each actor is a peer.</summary>
+    /// <summary>A reply may overtake a message to another actor, if each actor is a peer.</summary>
     public const string SeveralPeers = "Several peers on one node";
 
     /// <summary>Programs send only <see cref="Note"/>, with the shapes of <see cref="IEnclosure"/>.</summary>

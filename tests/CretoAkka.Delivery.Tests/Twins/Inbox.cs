@@ -5,7 +5,7 @@ namespace CretoAkka.Delivery.Tests.Twins;
 /// <summary>Logs what one actor receives, and checks the order. Used by that actor only.</summary>
 /// <remarks>
 /// Flows interleave differently in each run. So the order of arrival is compared with the order of sending in the same
-/// run, and only a message that passes another one is logged.
+/// run, and an order fault is logged only when a message overtakes another.
 /// </remarks>
 internal sealed class Inbox(World world, ActorName owner)
 {

@@ -6,7 +6,7 @@ namespace CretoAkka.Delivery.Tests.Twins;
 /// <param name="Enclosure">Gives the message one of the usual shapes.</param>
 internal sealed record Note(long Number, string Text, IEnclosure? Enclosure);
 
-/// <summary>What the test knows about a message. All nodes share one process, so a letter need not travel.</summary>
+/// <summary>The test's metadata for a message. All nodes share one process, so it is never serialized.</summary>
 /// <param name="Id">Names the message by the steps that led to it. It is the same in both runs.</param>
 /// <param name="Handle">Runs in the actor that receives the message.</param>
 internal sealed record Letter(string Id, ActorName Author, int Size, Action<Turn> Handle)
@@ -34,7 +34,7 @@ internal sealed record Letter(string Id, ActorName Author, int Size, Action<Turn
 /// <summary>The origin of a request.</summary>
 internal sealed record ReturnAddress(ActorName Requester, string ReplyId)
 {
-    /// <summary>Whether another node than the requester's has forwarded the request over the network.</summary>
+    /// <summary>Whether a node other than the requester's has forwarded the request over the network.</summary>
     public bool IsDetour { get; init; }
 
     public Action OnReply { get; init; } = () => { };

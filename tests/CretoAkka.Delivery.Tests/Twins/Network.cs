@@ -7,14 +7,15 @@ using CretoAkka.Configuration;
 namespace CretoAkka.Delivery.Tests.Twins;
 
 /// <summary>Three actor systems on real Akka.Remote. A subclass says how a node finds its peers.</summary>
-/// <param name="defaults">The settings below those of each node.</param>
+/// <param name="defaults">The default settings, which each node's own settings override.</param>
 /// <param name="layout">Which actors of other nodes are known, and how.</param>
 internal abstract class Network(CretoConfiguration defaults, Layout layout)
 {
     /// <summary>How long a wait for the network may take. It only turns a hang into a failure.</summary>
     protected static readonly TimeSpan Deadline = Await.Limit;
 
-    // A later system may get the port of an earlier one. With another name, it takes none of that system's messages.
+    // A later system may reuse the port of an earlier one. A unique name keeps out messages meant for the earlier
+    // system.
     private readonly string _suffix = Guid.NewGuid().ToString("N")[..8];
     private readonly ConcurrentDictionary<char, ExtendedActorSystem> _alive = [];
     private readonly ConcurrentDictionary<(char From, ActorName To), IActorRef> _references = [];

@@ -10,7 +10,7 @@ internal sealed class PlainNetwork(Layout layout) : Network(CretoConfiguration.R
 
     public override char NodeOf(IActorRef sender, char receiver) => sender.Path.Address.System[0];
 
-    // On a busy machine, the first connection can time out. Akka.Remote then drops the question.
+    // On a busy machine, the first connection can time out. Akka.Remote then drops the lookup.
     protected override async Task<IActorRef> ConnectAsync(char from, ActorName to, string address)
     {
         Task<IActorRef> found = null!;

@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace CretoAkka.Delivery.Tests.Twins;
 
-/// <summary>Every actor of a program. It logs each message, and runs the steps that belong to it.</summary>
+/// <summary>The class of all actors in a program. It logs each message, and runs that message's steps.</summary>
 internal sealed class ProgramActor(World world, ActorName name) : UntypedActor, IWithUnboundedStash
 {
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(10);

@@ -1,6 +1,6 @@
 namespace CretoAkka.Delivery.Tests.Twins;
 
-/// <summary>What has happened in one run, and what still has to happen. Thread-safe.</summary>
+/// <summary>The observed and the still expected events of one run. Thread-safe.</summary>
 /// <remarks>
 /// A handler announces the events that it causes before it counts as complete. So a round is over exactly when no event
 /// is expected any more.

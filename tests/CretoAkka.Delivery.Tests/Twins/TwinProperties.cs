@@ -4,8 +4,8 @@ namespace CretoAkka.Delivery.Tests.Twins;
 
 /// <summary>
 /// Runs generated actor programs twice on real Akka.Remote, over remote references and over
-/// <see cref="PeerCircuits.GetActor(PeerId)"/>, and compares the runs. A seed decides the program; the threads of the actors
-/// still interleave as they like.
+/// <see cref="PeerCircuits.GetActor(PeerId)"/>, and compares the runs. A seed decides the program, but not how the
+/// actors' threads interleave.
 /// </summary>
 public sealed class TwinProperties(ITestOutputHelper output)
 {

@@ -3,7 +3,7 @@ using Akka.Actor;
 
 namespace CretoAkka.Delivery.Tests.Twins;
 
-/// <summary>One run of a program on one network, and all that its actors share. Thread-safe.</summary>
+/// <summary>One run of a program on one network, and the state that its actors share. Thread-safe.</summary>
 internal sealed class World(Network network)
 {
     private readonly ConcurrentDictionary<long, Letter> _letters = [];

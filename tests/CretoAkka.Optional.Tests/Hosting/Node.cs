@@ -23,7 +23,7 @@ internal sealed class Node : IAsyncDisposable
 
     /// <summary>Starts a host.</summary>
     /// <param name="akka">Configures AddAkka; the configuration is <paramref name="values"/>.</param>
-    /// <param name="values">Keys and values as .NET's configuration has them.</param>
+    /// <param name="values">Keys and values in the format of .NET configuration.</param>
     /// <param name="services">Adds further services to the host.</param>
     public static async Task<Node> StartAsync(
         Action<AkkaConfigurationBuilder, IConfiguration> akka,

@@ -104,7 +104,7 @@ public sealed class OptionsTests
         Assert.Equal(TimeSpan.FromSeconds(30), circuit.OpenTimeout);
     }
 
-    // Any value will do: what is asked is under which key it is written.
+    // Any value will do: the test checks only which key each option is written to.
     private static void Fill(object options)
     {
         foreach (var property in options.GetType().GetProperties())

@@ -340,7 +340,7 @@ public sealed class HealthCheckTests : HttpTest
     [Fact]
     public async Task Any_response_passes_a_check_while_more_members_are_cut_off_than_the_protocol_tolerates()
     {
-        // Three members tolerate no liar, but two of them are a quorum.
+        // Three members tolerate no Byzantine peer, but two of them are a quorum.
         Circuits.SetMembership(1, [Circuits.Self, Server.Peer, "b"]);
         Circuits.ForceOpen("b", overrideBudget: true);
         using var client = Client(new() { HealthCheckPath = "/status/503", Peers = { Server.Address } });

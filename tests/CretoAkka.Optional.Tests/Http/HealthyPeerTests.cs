@@ -12,7 +12,7 @@ namespace CretoAkka.Http.Tests;
 [Trait("Category", "Long")]
 public sealed class HealthyPeerTests : HttpTest, IDisposable
 {
-    // Each kind of request, with how it ends without the handler.
+    // Each kind of request, with its outcome without the handler.
     private static readonly Dictionary<string, (string Ends, Func<HealthyPeerTests, HttpClient, Task<string>> Send)> Kinds = new()
     {
         ["fast"] = ("200", (_, client) => PostAsync(client, "/ok")),
@@ -101,7 +101,8 @@ public sealed class HealthyPeerTests : HttpTest, IDisposable
         }
     }
 
-    // Fast requests train the timeout. Then come more requests of the kind than would open the circuit, and a fast one.
+    // Fast requests train the timeout. Then send more than enough requests of the given kind to open the circuit, and
+    // one more fast request.
     private async Task<List<string>> RunAsync(string kind, Build build, bool hasHandler)
     {
         await using var services = Services(build, hasHandler);

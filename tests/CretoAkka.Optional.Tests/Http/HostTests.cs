@@ -5,7 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace CretoAkka.Http.Tests;
 
-/// <summary>Hints, and clients from a factory.</summary>
+/// <summary>Peer hints, and clients from <c>IHttpClientFactory</c>.</summary>
 public sealed class HostTests : HttpTest
 {
     [Fact]

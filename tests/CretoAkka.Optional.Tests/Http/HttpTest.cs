@@ -56,7 +56,7 @@ public abstract class HttpTest : IAsyncLifetime
 
     protected void Pass(double seconds) => Virtual.Pass(TimeSpan.FromSeconds(seconds));
 
-    // Lets checks of a closed circuit run. The clock stands still while a check is on its way, so none times out.
+    // Runs health checks of a closed circuit. The clock stands still during a check, so none times out.
     protected async Task CheckAsync(int times = 1)
     {
         for (var i = 0; i < times; i++)

@@ -5,7 +5,7 @@ using Grpc.Net.Client;
 
 namespace CretoAkka.Http.Tests;
 
-/// <summary>Fails when .NET or gRPC renames something by which the library decides blame.</summary>
+/// <summary>Fails when .NET or gRPC changes a private name that the library uses to attribute failures.</summary>
 public sealed class PrivateNamesTests
 {
     private const BindingFlags All = BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic;

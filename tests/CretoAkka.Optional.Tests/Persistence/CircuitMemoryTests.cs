@@ -6,7 +6,7 @@ using CretoAkka.Quorums;
 
 namespace CretoAkka.Persistence.Tests;
 
-/// <summary>The state of its peers that a node restores after its process has ended without a clean shutdown.</summary>
+/// <summary>The peer state that a node restores after an unclean shutdown.</summary>
 public sealed class CircuitMemoryTests : IDisposable
 {
     private const string Settings = """
@@ -169,7 +169,7 @@ public sealed class CircuitMemoryTests : IDisposable
         }
         catch (IOException)
         {
-            return false; // The store has just removed it, or writes it.
+            return false; // The store has just removed the file, or is writing it.
         }
     }
 }

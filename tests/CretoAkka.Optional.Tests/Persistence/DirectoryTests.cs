@@ -137,7 +137,7 @@ public sealed class DirectoryTests : RestartTest
             tests.GetManifestResourceStream(name)!.CopyTo(file);
         }
 
-        for (var start = 0; start < 2; start++) // The second one reads what this version has written.
+        for (var start = 0; start < 2; start++) // The second start reads this version's snapshot.
         {
             using var node = Start();
             node.Circuits.AddPeer("node-2");

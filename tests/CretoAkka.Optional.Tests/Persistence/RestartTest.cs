@@ -4,7 +4,7 @@ using CretoAkka.Testing;
 
 namespace CretoAkka.Persistence.Tests;
 
-/// <summary>Tests with one node, node-1, that runs in virtual time and is started again and again.</summary>
+/// <summary>Tests with one node, node-1, that runs in virtual time and is restarted repeatedly.</summary>
 public abstract class RestartTest : IDisposable
 {
     private const string Settings = """

@@ -52,7 +52,7 @@ public sealed class CapTests
         world.Metrics.Remove("a");
         Assert.Equal("7", await world.Value(Trips));
 
-        // And what the others do afterwards is not swallowed by what it left behind.
+        // Later increments of the remaining peers are added on top of the removed peer's count.
         b.Stats = new CircuitStats { Trips = 2 };
         Assert.Equal("8", await world.Value(Trips));
 

@@ -74,7 +74,7 @@ public sealed class CatalogueTests
     private static async Task<IEnumerable<string>> Expected(string file) => await File.ReadAllLinesAsync(
         WorkingCopy.PathOf($"tests/CretoAkka.Optional.Tests/Prometheus/{file}"));
 
-    // Without those that are at 0 here: the counters that ExpectedScrape.txt has, and the latencies.
+    // Omits the series that are 0 here: the counters covered by ExpectedScrape.txt, and the latencies.
     private static async Task<IEnumerable<string>> Details(World world) =>
         (await world.Samples()).Where(line => !line.EndsWith(" 0", StringComparison.Ordinal))
             .Order(StringComparer.Ordinal);

@@ -8,7 +8,7 @@ public sealed class ConcurrencyTests
 {
     [Theory]
     [InlineData("circuit_breaker_trips_total{peer_id=\"other\"}")]
-    [InlineData("circuit_breaker_neutral_total{peer_id=\"other\"}")] // A detail, which other peers share as well.
+    [InlineData("circuit_breaker_neutral_total{peer_id=\"other\"}")] // A detail metric, shared with other peers too.
     [Trait("Category", "Long")]
     public async Task Peers_come_go_and_observe_while_scrapes_run_and_no_counter_goes_down(string shared)
     {
@@ -74,7 +74,7 @@ public sealed class ConcurrencyTests
         using var world = new World();
         var series = world.Add("a").Series;
         using var activity = new System.Diagnostics.Activity("call").Start();
-        // The least of several: the runtime, while it compiles anew what is hot, allocates on this thread as well.
+        // Take the minimum of several runs: the runtime also allocates on this thread when it recompiles hot code.
         Assert.Equal(0, Enumerable.Range(0, 20).Min(_ => Allocated(series)));
     }
 
@@ -87,7 +87,7 @@ public sealed class ConcurrencyTests
         for (var i = 0; i < 100; i++)
             world.Add($"peer-{i}");
 
-        Assert.InRange((await AllocatedByScrape(world) - one) / 100, 0, 100); // The shared series take a little.
+        Assert.InRange((await AllocatedByScrape(world) - one) / 100, 0, 100); // The shared series allocate a little.
     }
 
     // Stream.Null completes synchronously, so all of it happens on this thread.

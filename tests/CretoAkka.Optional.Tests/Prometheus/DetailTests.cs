@@ -5,7 +5,7 @@ using CretoAkka.Metrics;
 
 namespace CretoAkka.Prometheus.Tests;
 
-/// <summary>The first peers have all their series, the others those that alerts need.</summary>
+/// <summary>The first peers export all their series. The others export only the series that alerts need.</summary>
 [Trait("Decision", "D22")]
 public sealed class DetailTests
 {
@@ -94,7 +94,7 @@ public sealed class DetailTests
 
         var basics = PeerCatalogue.All.Count(metric => !metric.IsDetail);
         var details = PeerCatalogue.All.Count - basics + 3 * SeriesOfAHistogram;
-        Assert.Equal((11, 101), (basics, details)); // As the comment of the key says.
+        Assert.Equal((11, 101), (basics, details)); // The numbers in the setting's documentation.
         Assert.Equal(
             Peers * basics + (settings.DetailedPeers + 1) * details,
             scrape.Split('\n').Count(line => line.Length > 0 && line[0] != '#'));

@@ -6,7 +6,7 @@ using CretoAkka.Quorums;
 
 namespace CretoAkka.Prometheus.Tests;
 
-/// <summary>Facts in which every number is another one.</summary>
+/// <summary>Sample metric values, with distinct numbers so that a mixed-up field fails a test.</summary>
 internal static class Made
 {
     public static PeerFacts Facts => new()

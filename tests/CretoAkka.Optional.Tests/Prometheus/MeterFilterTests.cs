@@ -71,7 +71,8 @@ public sealed class MeterFilterTests
     }
 
     /// <summary>
-    /// Loads the client and the export a second time: the client's default registry is static, and has one first scrape.
+    /// Loads fresh copies of the client and the exporter. The client's default registry is static, so each copy has
+    /// only one first scrape.
     /// </summary>
     private sealed class FreshClient() : AssemblyLoadContext(nameof(FreshClient))
     {

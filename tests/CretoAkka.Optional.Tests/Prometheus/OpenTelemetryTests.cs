@@ -18,7 +18,7 @@ public sealed class OpenTelemetryTests
     private static readonly string Rules =
         WorkingCopy.Read("docs/monitoring/rules.yml");
 
-    /// <summary>Many exporters take a gauge with the unit 1 for a ratio, and add that to its name.</summary>
+    /// <summary>Many exporters treat a gauge with the unit 1 as a ratio, and append "_ratio" to its name.</summary>
     public static IEnumerable<string> Ratios =>
         PeerCatalogue.All.Where(metric => metric.Unit == "1").Select(metric => metric.Name)
             .Concat(NodeCatalogue.All.Where(metric => metric.Unit == "1").Select(metric => metric.Name))

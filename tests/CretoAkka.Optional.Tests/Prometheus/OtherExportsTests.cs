@@ -8,7 +8,7 @@ using Prometheus;
 
 namespace CretoAkka.Prometheus.Tests;
 
-/// <summary>Beside other exports of the same process: .NET's meters, and traces.</summary>
+/// <summary>The Prometheus export alongside .NET meters and traces in the same process.</summary>
 public sealed class OtherExportsTests
 {
     [Fact]

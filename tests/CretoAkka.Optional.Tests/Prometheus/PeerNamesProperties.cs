@@ -8,13 +8,13 @@ public sealed class PeerNamesProperties
 {
     private const char Replacement = '\uFFFD';
 
-    // Small alphabets of what goes wrong, so that names collide and escapes meet their own spelling.
+    // A small alphabet of troublesome characters, so that names collide and contain text that looks like an escape.
     private static readonly Gen<char> Characters =
         Gen.OneOf(Gen.Char["\\u0DC58aF\"\n{}=, \r\0\u0085\uD800\uD801\uDC00"], Gen.Char);
 
     private static readonly Gen<string> Names = Characters.Array[1, 9].Select(c => new string(c));
 
-    // One character apart: what a lossy spelling would make the same.
+    // Pairs of names with one character replaced, which a lossy encoding could map to the same label.
     private static readonly Gen<(string, string)> Neighbours =
         from name in Names
         from at in Gen.Int[0, name.Length - 1]

@@ -3,7 +3,7 @@ using CretoAkka.Metrics;
 
 namespace CretoAkka.Prometheus.Tests;
 
-/// <summary>Recording rules, alerts, and what the documents say of both and of the metrics.</summary>
+/// <summary>Recording rules and alerts, and the documentation of the rules, alerts and metrics.</summary>
 [Trait("Decision", "D22")]
 public sealed partial class RulesTests
 {

@@ -3,7 +3,7 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Prometheus.Tests;
 
-/// <summary>Some of a peer's metrics only.</summary>
+/// <summary>Exporting a subset of a peer's metrics.</summary>
 public sealed class SelectionTests
 {
     private static readonly HashSet<string> StateAndTrips = ["circuit_breaker_state", "circuit_breaker_trips_total"];

@@ -6,7 +6,7 @@ using Prometheus;
 
 namespace CretoAkka.Prometheus.Tests;
 
-/// <summary>A registry of its own, an export on it, and circuits that say what a test tells them to.</summary>
+/// <summary>A private registry, its exporter, and fake circuits whose values the test sets.</summary>
 internal sealed class World : IDisposable
 {
     public World(int maxPeers = 100, bool enabled = true, int detailedPeers = 100)
@@ -61,7 +61,7 @@ internal sealed class World : IDisposable
     public void Dispose() => Metrics.Dispose();
 }
 
-/// <summary>A circuit whose facts are set by hand.</summary>
+/// <summary>A circuit whose metric values the test sets.</summary>
 internal sealed class FakeCircuit
 {
     public PeerFacts Facts { get; set; } = new();

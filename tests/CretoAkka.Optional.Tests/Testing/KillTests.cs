@@ -31,7 +31,7 @@ public sealed class KillTests
     {
         using var network = Pair(7);
         var (a, b) = (network.Nodes["a"], network.Nodes["b"]);
-        network.Pass(Ms(333)); // Between two markers, on which an acknowledgement could ride.
+        network.Pass(Ms(333)); // Stop between two markers, because a marker could carry an acknowledgement.
         a.Circuits.Send("b", "the first message after a pause is acknowledged at once");
         network.Pass(Ms(12));
         a.Circuits.Send("b", "vote");

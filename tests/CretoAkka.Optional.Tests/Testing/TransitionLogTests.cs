@@ -48,6 +48,6 @@ public sealed class TransitionLogTests : CircuitsTest
             thrown.Message);
         Assert.Throws<CircuitAssertionException>(
             () => Virtual.Transitions.Expect(Node2, CircuitState.Open, CircuitState.HalfOpen));
-        Virtual.Transitions.Expect(Node2, CircuitState.Open); // what failed took nothing
+        Virtual.Transitions.Expect(Node2, CircuitState.Open); // The failed assertions consumed no transitions.
     }
 }

@@ -4,13 +4,13 @@ using CretoAkka.TestSupport.Dashboard;
 
 namespace CretoAkka.Dashboard.Tests.Http;
 
-/// <summary>Words can be told from their ground, by light and by dark, as WCAG measures it (level AA: 4.5 to 1).</summary>
+/// <summary>Text has enough contrast in the light and dark themes (WCAG level AA: 4.5 to 1).</summary>
 public sealed partial class ContrastTests
 {
     private const double Enough = 4.5;
     private const int PatienceMilliseconds = 10_000;
 
-    // The state's words stand on the page's surfaces and on their own soft ground.
+    // State labels appear on the page's surfaces and on their own tinted background.
     private static readonly (string Word, string Ground)[] Pairs =
     [
         .. from word in new[] { "ink", "muted", "accent" }

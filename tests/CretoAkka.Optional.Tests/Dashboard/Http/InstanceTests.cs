@@ -5,7 +5,7 @@ using CretoAkka.TestSupport.Dashboard;
 
 namespace CretoAkka.Dashboard.Tests.Http;
 
-/// <summary>Circuits beside circuits, by name.</summary>
+/// <summary>The dashboard with several named instances of the circuits.</summary>
 public sealed class InstanceTests
 {
     private const string Bulk = "?instance=bulk";
@@ -34,7 +34,7 @@ public sealed class InstanceTests
         bulk.ForceOpen("node-3");
         host.Circuits.ForceOpen("node-2");
 
-        // It is heard also where nobody has looked at the instance before.
+        // The event is recorded even though no client has viewed this instance yet.
         await using var named = await host.StreamAsync(query: Bulk);
         Assert.Equal(["node-3"], Peers(await named.UntilAsync("entries")));
         Assert.Equal(["node-2"], Peers(await unnamed.UntilAsync("entries")));
@@ -112,7 +112,7 @@ public sealed class InstanceTests
             Assert.Equal(HttpStatusCode.ServiceUnavailable, refused.StatusCode);
         }
 
-        // A place that is left at one is free for the other.
+        // The instances share the stream limit: closing a stream of one frees a slot for the other.
         await open.Pop().DisposeAsync();
         Assert.True(SpinWait.SpinUntil(() => Freed(host, Bulk), TimeSpan.FromSeconds(20)));
         foreach (var stream in open)

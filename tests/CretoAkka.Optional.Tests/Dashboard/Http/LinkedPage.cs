@@ -14,7 +14,7 @@ internal static partial class LinkedPage
     public static IEnumerable<string> Files(string html) =>
         FileLink().Matches(html).Select(link => WebUtility.HtmlDecode(link.Groups["link"].Value)).Distinct();
 
-    /// <summary>Loads a page and all its files; returns the address that its requests to the API begin with.</summary>
+    /// <summary>Loads a page and all its files, and returns the base address of its API requests.</summary>
     public static async Task<string> OpenAsync(HttpClient http, Uri url)
     {
         var html = await http.GetStringAsync(url);
@@ -27,7 +27,7 @@ internal static partial class LinkedPage
         return new Uri(url, api).AbsoluteUri.TrimEnd('/');
     }
 
-    /// <summary>The peers that a page shows, by the API that it names.</summary>
+    /// <summary>Returns the peers that a page shows, read from the API that the page points to.</summary>
     public static async Task<string[]> PeersAsync(HttpClient http, Uri url)
     {
         var api = await OpenAsync(http, url);

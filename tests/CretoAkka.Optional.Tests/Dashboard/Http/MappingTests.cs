@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.HttpOverrides;
 
 namespace CretoAkka.Dashboard.Tests.Http;
 
-/// <summary>The page wherever a host maps it, and behind a proxy.</summary>
+/// <summary>The page under different route prefixes, and behind a proxy.</summary>
 public sealed class MappingTests
 {
     private const string Section = "creto.instances.bulk { }";

@@ -3,7 +3,7 @@ using CretoAkka.TestSupport.Dashboard;
 
 namespace CretoAkka.Dashboard.Tests.Http;
 
-/// <summary>The page as it leaves the server.</summary>
+/// <summary>The HTTP responses that serve the page.</summary>
 public sealed class PageTests
 {
     [Fact]

@@ -4,7 +4,7 @@ using CretoAkka.TestSupport.Dashboard;
 
 namespace CretoAkka.Dashboard.Tests.Http;
 
-/// <summary>Buttons of the host's own.</summary>
+/// <summary>Custom buttons that the host adds to the dashboard.</summary>
 public sealed class PanelTests
 {
     [Fact]

@@ -118,7 +118,7 @@ public sealed class StreamTests
         await using var host = await DashboardHost.StartAsync();
         for (var i = 0; i < 40; i++)
             host.Circuits.AddPeer($"node-{i}");
-        // Its answer's head is read, and nothing else.
+        // This client reads the response headers, but never the body.
         using var asleep = await host.Http.GetAsync(
             new Uri(host.Url, "/api/circuits/stream"), HttpCompletionOption.ResponseHeadersRead);
         await using var awake = await host.StreamAsync();

@@ -4,7 +4,7 @@ using CretoAkka.TestSupport.Dashboard;
 
 namespace CretoAkka.Dashboard.Tests.Http;
 
-/// <summary>The JSON for a peer in trouble: the start, the address, the recent activity and the remedy.</summary>
+/// <summary>The JSON for a failing peer: when the trouble began, its address, recent activity and the remedy.</summary>
 public sealed class TroubleTests
 {
     private const string Address = "akka.tcp://node-2@127.0.0.1:4052/user/replica";
