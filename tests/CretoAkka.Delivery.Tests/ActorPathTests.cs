@@ -18,7 +18,8 @@ public sealed class ActorPathTests : TwoNodes
         var actors = Enumerable.Range(0, 200).Select(i => A.Circuits.GetActor("b", $"/user/group-{i}")).ToList();
         for (var outage = 0; outage < 2; outage++)
         {
-            actors.ForEach(actor => B.System.ActorOf(Act.On((m, at) => at.Sender.Tell($"{at.Self.Path.Name} {m}")), actor.Path.Name));
+            actors.ForEach(actor =>
+                B.System.ActorOf(Act.On((m, at) => at.Sender.Tell($"{at.Self.Path.Name} {m}")), actor.Path.Name));
             var replies = actors.ToDictionary(actor => actor, _ => new RecordingRef(A.System));
             for (var round = 0; round < 10; round++)
             {
@@ -28,7 +29,8 @@ public sealed class ActorPathTests : TwoNodes
             }
             Pass(10);
 
-            Assert.All(actors, actor => Assert.Equal(Enumerable.Range(0, 10).Select(i => $"{actor.Path.Name} {i}"), replies[actor].Messages));
+            Assert.All(actors, actor => Assert.Equal(
+                Enumerable.Range(0, 10).Select(i => $"{actor.Path.Name} {i}"), replies[actor].Messages));
             Assert.Empty(B.Received.Messages);
             Network.Start("b");
         }
@@ -40,7 +42,8 @@ public sealed class ActorPathTests : TwoNodes
     {
         Start();
         B.System.ActorOf(Act.On((_, at) => at.Sender.Tell($"{PeerCircuits.PeerOf(at.Sender)}")), "log");
-        IActorRef[] ways = [Log, A.System.ActorOf(Forwarder.To(Log)), A.System.ActorOf(new RoundRobinGroup($"{Log.Path}").Props())];
+        IActorRef[] ways =
+            [Log, A.System.ActorOf(Forwarder.To(Log)), A.System.ActorOf(new RoundRobinGroup($"{Log.Path}").Props())];
 
         foreach (var way in ways)
             Assert.Equal("a", await Ended(way.Ask("who am I?")));
@@ -123,7 +126,8 @@ public sealed class ActorPathTests : TwoNodes
     {
         Start();
         RecordingRef[] received = [Record(B, "log"), Record(B, "votes"), B.Received];
-        A.Circuits.DeclareTraits<int>(n => new() { SupersedeKey = "term", Version = n, Substitutable = isSubstitutable });
+        A.Circuits.DeclareTraits<int>(
+            n => new() { SupersedeKey = "term", Version = n, Substitutable = isSubstitutable });
         A.Circuits.ReportEvidence("b", EvidenceKind.Equivocation);
         IActorRef[] actors = [Log, A.Circuits.GetActor("b", "/user/votes"), A.Circuits.GetActor("b")];
         for (var i = 0; i < 9; i++)
@@ -168,7 +172,8 @@ public sealed class ActorPathTests : TwoNodes
     public void Another_actor_that_is_stuck_opens_no_circuit()
     {
         Start("creto.session.stuck-timeout = 2s");
-        B.System.ActorOf(Act.On((_, _) => Akka.Dispatch.ActorTaskScheduler.RunTask(() => new TaskCompletionSource().Task)), "log");
+        B.System.ActorOf(
+            Act.On((_, _) => Akka.Dispatch.ActorTaskScheduler.RunTask(() => new TaskCompletionSource().Task)), "log");
 
         Pass(6, () => Log.Tell(1));
 

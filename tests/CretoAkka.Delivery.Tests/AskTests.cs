@@ -207,7 +207,10 @@ public sealed class AskTests : TwoNodes
         var ask = Peer.Ask("question", Patience);
         Network.PassUntil(() => ask.IsCompleted, Patience);
 
-        Assert.Contains("UriBuilder", (await Assert.ThrowsAsync<ReplyRefusedException>(() => ask)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "UriBuilder",
+            (await Assert.ThrowsAsync<ReplyRefusedException>(() => ask)).Message,
+            StringComparison.Ordinal);
     }
 
     [Theory]
@@ -220,11 +223,14 @@ public sealed class AskTests : TwoNodes
         var ask = Peer.Ask("question", Patience);
         Network.PassUntil(() => B.Received.Senders.Count == 1, Patience);
 
-        Exception cause = isRefusal ? new MessageRefusedException("c", "No luck.") : new AskTimeoutException("No luck.");
+        Exception cause = isRefusal
+            ? new MessageRefusedException("c", "No luck.")
+            : new AskTimeoutException("No luck.");
         B.Received.Senders[0].Tell(new Status.Failure(cause), B.Replica);
         Network.PassUntil(() => ask.IsCompleted, Seconds(1));
 
-        Assert.EndsWith("No luck.", (await Assert.ThrowsAsync<AskTimeoutException>(() => ask)).Message, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "No luck.", (await Assert.ThrowsAsync<AskTimeoutException>(() => ask)).Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -239,7 +245,9 @@ public sealed class AskTests : TwoNodes
             sender.Tell(new Status.Failure(new AskTimeoutException("No luck.")), B.Replica);
         Pass(0.1);
 
-        Assert.Equal([true, true], A.Received.Messages.Select(message => message is Status.Failure { Cause: AskTimeoutException }));
+        Assert.Equal(
+            [true, true],
+            A.Received.Messages.Select(message => message is Status.Failure { Cause: AskTimeoutException }));
     }
 
     private static Props ForwardAndAnswer(IActorRef follower) => Act.On((message, context) =>

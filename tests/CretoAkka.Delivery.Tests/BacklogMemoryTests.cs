@@ -25,7 +25,8 @@ public sealed class BacklogMemoryTests : TwoNodes
 
         A.Circuits.ReleaseQuarantine("b");
         Pass(10);
-        Assert.Equal(Enumerable.Range(0, Count), B.Received.Messages.Cast<Batch>().Select(batch => batch.Number).Order());
+        Assert.Equal(
+            Enumerable.Range(0, Count), B.Received.Messages.Cast<Batch>().Select(batch => batch.Number).Order());
     }
 
     [Fact]
@@ -69,10 +70,13 @@ public sealed class BacklogMemoryTests : TwoNodes
 
         A.Circuits.ForceOpen("b");
         Network.Settle();
-        Assert.InRange(Batch.Made - made, 0, Count / 4); // The first messages still had their objects, and are serialized anew.
+        // The first messages still had their objects, and are serialized anew.
+        Assert.InRange(Batch.Made - made, 0, Count / 4);
 
         Pass(10);
-        Assert.Equal(Enumerable.Range(sent, Count - sent), Network.Nodes["c"].Received.Messages.Cast<Batch>().Select(batch => batch.Number));
+        Assert.Equal(
+            Enumerable.Range(sent, Count - sent),
+            Network.Nodes["c"].Received.Messages.Cast<Batch>().Select(batch => batch.Number));
     }
 
     [Theory]
@@ -93,7 +97,8 @@ public sealed class BacklogMemoryTests : TwoNodes
         Assert.Equal(made, Batch.Made);
         var ended = receipts.Messages.OfType<MessageEnded>().ToList();
         Assert.Equal(Enumerable.Range(0, Count), ended.Select(receipt => ((Batch)receipt.Payload).Number));
-        Assert.Equal(new("b", new Batch(Count - 1, new('x', 20_000)), Core.Queues.PendingOutcome.Superseded), ended[^1]);
+        Assert.Equal(
+            new("b", new Batch(Count - 1, new('x', 20_000)), Core.Queues.PendingOutcome.Superseded), ended[^1]);
     }
 
     [Fact]
@@ -109,7 +114,8 @@ public sealed class BacklogMemoryTests : TwoNodes
         A.Circuits.Reset("b");
         Pass(5);
 
-        Assert.True(local.Messages.ToHashSet(ReferenceEqualityComparer.Instance).SetEquals(objects.Select(batch => batch.Target!)));
+        Assert.True(local.Messages.ToHashSet(ReferenceEqualityComparer.Instance)
+            .SetEquals(objects.Select(batch => batch.Target!)));
     }
 
     private List<WeakReference> SendBatches(MessageTraits? traits, RecordingRef? receipts = null)

@@ -2,7 +2,9 @@ using CretoAkka.Calls;
 
 namespace CretoAkka.Delivery.Tests;
 
-/// <summary>Three client nodes that call the members: directly, with permits, and with the manual's failover loop.</summary>
+/// <summary>
+/// Three client nodes that call the members: directly, with permits, and with the manual's failover loop.
+/// </summary>
 internal sealed class CallingClients(Group group)
 {
     private readonly PeerCircuits _direct = Start(group, "direct");
@@ -48,11 +50,13 @@ internal sealed class CallingClients(Group group)
     }
 
     private bool Call(PeerCircuits client, string member) =>
-        client.TryExecuteAsync(member, _ => AnswerOf(client, member)).AsTask() is { IsCompleted: true, Result.Succeeded: true };
+        client.TryExecuteAsync(member, _ => AnswerOf(client, member)).AsTask()
+            is { IsCompleted: true, Result.Succeeded: true };
 
     private bool UsePermit(string member)
     {
-        if (!_permits.TryAcquire(member, out var permit) || AnswerOf(_permits, member) is not { IsCompleted: true } answer)
+        if (!_permits.TryAcquire(member, out var permit)
+            || AnswerOf(_permits, member) is not { IsCompleted: true } answer)
             return false;
         _permits.Complete(permit, answer.Exception is null ? Outcome.Success : Outcome.Failure);
         return answer.IsCompletedSuccessfully;

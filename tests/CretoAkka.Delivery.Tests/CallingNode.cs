@@ -8,15 +8,16 @@ public abstract class CallingNode : TwoNodes
     protected const double Never = 1e6;
 
     // Starts a call. It is not converted to a task, which would end later, on a pool thread.
-    protected ValueTask<int> Begin(double seconds, CallOptions? options = null, string peer = "b") => A.Circuits.ExecuteAsync(
-        peer,
-        _ =>
-        {
-            var answer = new TaskCompletionSource<int>();
-            A.Time.CreateTimer(_ => answer.SetResult(1), null, Seconds(seconds), Timeout.InfiniteTimeSpan);
-            return answer.Task;
-        },
-        options: options);
+    protected ValueTask<int> Begin(double seconds, CallOptions? options = null, string peer = "b") =>
+        A.Circuits.ExecuteAsync(
+            peer,
+            _ =>
+            {
+                var answer = new TaskCompletionSource<int>();
+                A.Time.CreateTimer(_ => answer.SetResult(1), null, Seconds(seconds), Timeout.InfiniteTimeSpan);
+                return answer.Task;
+            },
+            options: options);
 
     /// <summary>Makes one call, and returns its exception or null.</summary>
     protected Exception? Call(double seconds, CallOptions? options = null, string peer = "b")

@@ -32,7 +32,8 @@ public sealed class CongestedLinkTests : TwoNodes
     [InlineData(false, 6, 0)]
     [InlineData(true, 3, 3)]
     [InlineData(true, 6, 6)]
-    public void Messages_of_the_peer_postpone_a_trip_for_up_to_the_request_timeout(bool sends, int timeout, int postponed)
+    public void Messages_of_the_peer_postpone_a_trip_for_up_to_the_request_timeout(
+        bool sends, int timeout, int postponed)
     {
         Start($"creto.circuit-breaker.request-timeout = {timeout}s");
         var (back, sent) = (Network.Wire("b", "a"), 0);

@@ -47,7 +47,8 @@ internal sealed class CutLinkFaults(Group group, Random random) : IFaults
         var (node, kind) = (group.Network.Nodes[carrier], random.Next(group.Scenario.OwnConnections ? 5 : 2));
         if (kind >= 2)
         {
-            group.Pipe(carrier, "a").Lie = group.Pipe(carrier, "b").Lie = frame => IsHop(frame) ? Lie(frame, kind) : frame;
+            group.Pipe(carrier, "a").Lie = group.Pipe(carrier, "b").Lie =
+                frame => IsHop(frame) ? Lie(frame, kind) : frame;
             return;
         }
         (node.IsPaused, Killed) = (true, kind == 0 ? carrier : null);

@@ -15,7 +15,8 @@ public sealed class DeliveryProperties(ITestOutputHelper output)
     private static readonly TimeSpan TimeToHeal = TimeSpan.FromSeconds(90);
 
     [Fact]
-    public void Messages_arrive_unchanged_in_order_and_once_and_every_link_heals() => Check(firstSeed: 1, runs: 2, AnyFault);
+    public void Messages_arrive_unchanged_in_order_and_once_and_every_link_heals() =>
+        Check(firstSeed: 1, runs: 2, AnyFault);
 
     [Fact]
     [Trait("Decision", "D26")]
@@ -84,12 +85,21 @@ public sealed class DeliveryProperties(ITestOutputHelper output)
 
     private static (Group, Traffic, IFaults) CutLink(Random random)
     {
-        var scenario = Scenario.Draw(random) with { Nodes = 4, Detours = true, IsGentle = true, Relays = false, QueueBytes = null, TotalBytes = null };
+        var scenario = Scenario.Draw(random) with
+        {
+            Nodes = 4,
+            Detours = true,
+            IsGentle = true,
+            Relays = false,
+            QueueBytes = null,
+            TotalBytes = null
+        };
         var group = new Group(scenario, random.Next());
         return (group, new(group, new(random.Next())), new CutLinkFaults(group, new(random.Next())));
     }
 
-    private static (List<string> Problems, int Messages, int Faults) Run(long seed, Func<Random, (Group, Traffic, IFaults)> create)
+    private static (List<string> Problems, int Messages, int Faults) Run(
+        long seed, Func<Random, (Group, Traffic, IFaults)> create)
     {
         var (created, traffic, faults) = create(new Random((int)(seed % int.MaxValue)));
         using var group = created;
@@ -110,7 +120,10 @@ public sealed class DeliveryProperties(ITestOutputHelper output)
             group.Journal.AddErrors(node);
         problems.AddRange(group.Journal.Check(group.Scenario, last, faults.Killed));
         var firstOfEachKind = problems.DistinctBy(problem => problem.Split(':')[0]);
-        return ([.. firstOfEachKind.Select(p => $"Seed {seed}: {p} ({group.Scenario})")], group.Journal.Count, faults.Count);
+        return (
+            [.. firstOfEachKind.Select(p => $"Seed {seed}: {p} ({group.Scenario})")],
+            group.Journal.Count,
+            faults.Count);
     }
 
     private static IEnumerable<string> QueuesAboveTheirLimit(Group group) =>

@@ -4,7 +4,8 @@ namespace CretoAkka.Delivery.Tests;
 public sealed class DropWarningTests : TwoNodes
 {
     private IEnumerable<string> Counts =>
-        A.Warnings.Where(warning => warning.Contains(" dropped:", StringComparison.Ordinal)).Select(warning => warning.Split(':')[0]);
+        A.Warnings.Where(warning => warning.Contains(" dropped:", StringComparison.Ordinal))
+            .Select(warning => warning.Split(':')[0]);
 
     [Fact]
     public void The_warnings_count_every_dropped_message_and_come_at_most_once_a_minute()

@@ -10,7 +10,8 @@ public sealed class EndOfSuspicionTests : ThreeMembers
     [InlineData(0, false)]
     [InlineData(1, true)]
     [InlineData(1, false)]
-    public void An_operator_who_lets_a_peer_back_in_causes_one_event_whether_it_was_suspected_or_cut_off(int maxOpen, bool resets)
+    public void An_operator_who_lets_a_peer_back_in_causes_one_event_whether_it_was_suspected_or_cut_off(
+        int maxOpen, bool resets)
     {
         Start($"{Members}\ncreto.quorum.max-open = {maxOpen}", "a");
         Fail("b");

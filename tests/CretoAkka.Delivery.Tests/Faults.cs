@@ -44,7 +44,8 @@ internal sealed class Faults(Group group, Random random, Random timing) : IFault
     // Failed calls open the circuit although the link works, so that the other faults also meet such a circuit.
     private void FailCalls(string from, string to, TimeSpan duration)
     {
-        Task Call() => group[from].TryExecuteAsync(to, static _ => ValueTask.FromException<int>(new IOException())).AsTask();
+        Task Call() =>
+            group[from].TryExecuteAsync(to, static _ => ValueTask.FromException<int>(new IOException())).AsTask();
         for (var at = TimeSpan.Zero; at < duration; at += TimeSpan.FromMilliseconds(at.TotalMilliseconds < 5 ? 1 : 200))
             group.After(at, () => _ = Call());
     }

@@ -10,7 +10,8 @@ public sealed class ForwardedSenderLimitTests : TwoNodes
     [InlineData(0, 0)]
     [InlineData(5, 1)]
     [Trait("Category", "Long")]
-    public void A_node_that_forwards_for_too_many_senders_warns_once_of_the_replies_that_it_drops(int excess, int warnings)
+    public void A_node_that_forwards_for_too_many_senders_warns_once_of_the_replies_that_it_drops(
+        int excess, int warnings)
     {
         Network.Start("a");
         Network.Start("b", replica: node => Forwarder.To(node.Circuits.GetActor("c")));
@@ -27,6 +28,7 @@ public sealed class ForwardedSenderLimitTests : TwoNodes
         Pass(5);
 
         Assert.Equal(Limit, answers.Count(answer => answer.IsCompletedSuccessfully));
-        Assert.Equal(warnings, B.Warnings.Count(line => line.Contains("latest 16384 senders", StringComparison.Ordinal)));
+        Assert.Equal(
+            warnings, B.Warnings.Count(line => line.Contains("latest 16384 senders", StringComparison.Ordinal)));
     }
 }

@@ -112,7 +112,8 @@ internal sealed class Group : IDisposable
     {
         Kill(name);
         Start(name);
-        foreach (var (from, to) in Links.Where(link => link.From == name || (link.To == name && Scenario.OwnConnections)))
+        foreach (var (from, to) in Links.Where(
+            link => link.From == name || (link.To == name && Scenario.OwnConnections)))
             Join(from, to);
     }
 

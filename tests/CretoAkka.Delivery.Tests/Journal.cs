@@ -19,7 +19,14 @@ internal sealed class Journal
 
     /// <summary>Creates a message whose bytes begin with its number.</summary>
     public Message Add(
-        string from, string to, string actor, int size, MessageTraits traits, bool isRelayed, bool isIgnored, Random random)
+        string from,
+        string to,
+        string actor,
+        int size,
+        MessageTraits traits,
+        bool isRelayed,
+        bool isIgnored,
+        Random random)
     {
         var bytes = new byte[size];
         var filler = random.Next();
@@ -27,7 +34,8 @@ internal sealed class Journal
             BitConverter.TryWriteBytes(bytes.AsSpan(i), i == 0 ? _sent.Count : filler + i);
         if (isIgnored)
             _ignored[_sent.Count] = true;
-        _sent.Add(new(_sent.Count, from, _inboxes.FindLastIndex(p => p.Node == from), to, actor, traits, isRelayed, bytes));
+        _sent.Add(
+            new(_sent.Count, from, _inboxes.FindLastIndex(p => p.Node == from), to, actor, traits, isRelayed, bytes));
         return _sent[^1];
     }
 
@@ -66,7 +74,8 @@ internal sealed class Journal
             var missing = link.Where(message => !arrived.Contains(message.Number)).ToList();
             foreach (var problem in CheckLedger(_ledgers[link.Key], link.Count() - missing.Count, missing))
                 yield return $"{problem}, from {link.Key.From} to {link.Key.To}";
-            if (scenario.IsGentle && killed != link.Key.From && killed != link.Key.To && missing.Find(message => !message.MayBeOutdated) is { } lost)
+            if (scenario.IsGentle && killed != link.Key.From && killed != link.Key.To
+                && missing.Find(message => !message.MayBeOutdated) is { } lost)
                 yield return $"loss: {lost} did not arrive, although all faults were short";
         }
     }
@@ -92,7 +101,8 @@ internal sealed class Journal
                 yield return $"duplicate: {sent} arrived twice at one process";
             if (sent is not { IsRelayed: false, Traits.SupersedeKey: null })
                 continue;
-            if (latest.GetValueOrDefault((sent.Process, actor, sent.Traits.Class)) is { } before && before.Number > sent.Number)
+            if (latest.GetValueOrDefault((sent.Process, actor, sent.Traits.Class)) is { } before
+                && before.Number > sent.Number)
                 yield return $"order: {sent} arrived after {before}";
             latest[(sent.Process, actor, sent.Traits.Class)] = sent;
         }

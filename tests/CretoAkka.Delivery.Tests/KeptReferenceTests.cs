@@ -65,7 +65,8 @@ public sealed class KeptReferenceTests : TwoNodes
     [InlineData("node-3", "'node-3' has left or was removed")]
     [InlineData("node-4", "it has not joined yet, or has left")]
     [InlineData("nod-2", "Did you mean 'node-2'?")]
-    public void The_error_for_a_name_that_is_no_member_says_that_it_has_left_or_suggests_another(string name, string advice)
+    public void The_error_for_a_name_that_is_no_member_says_that_it_has_left_or_suggests_another(
+        string name, string advice)
     {
         Start(nodes: "a");
         A.Circuits.AddPeer("node-3", VirtualNode.AddressOf("node-3"));

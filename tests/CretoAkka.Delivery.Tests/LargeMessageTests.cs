@@ -58,7 +58,8 @@ public sealed class LargeMessageTests : TwoNodes
     public void A_message_that_waits_for_memory_does_not_hold_back_the_lower_class_that_has_it()
     {
         Network.Start("a");
-        Network.Start("b", hocon: "creto.circuit-breaker.fallback.max-total-bytes = 3MiB\ncreto.session.max-message-size = 3MiB");
+        Network.Start(
+            "b", hocon: "creto.circuit-breaker.fallback.max-total-bytes = 3MiB\ncreto.session.max-message-size = 3MiB");
         Network.Introduce();
         Pass(1);
         A.Circuits.Send("b", Block(2_000_000), Bulk);
@@ -72,7 +73,8 @@ public sealed class LargeMessageTests : TwoNodes
     [Fact]
     public void Large_messages_of_many_peers_take_turns_in_the_memory_of_their_receiver()
     {
-        Network.Start("b", hocon: "creto.circuit-breaker.fallback.max-total-bytes = 3MiB\ncreto.session.max-message-size = 3MiB");
+        Network.Start(
+            "b", hocon: "creto.circuit-breaker.fallback.max-total-bytes = 3MiB\ncreto.session.max-message-size = 3MiB");
         foreach (var name in "acd")
             Network.Start($"{name}");
         Network.Introduce();
@@ -80,8 +82,13 @@ public sealed class LargeMessageTests : TwoNodes
             Network.Nodes[$"{name}"].Circuits.Send("b", Block(2_000_000, name));
         Network.PassUntil(() => B.Received.Messages.Count == 3, Seconds(10));
 
-        Assert.All("acd", name => Assert.Contains(B.Received.Messages, got => Block(2_000_000, name).SequenceEqual((byte[])got)));
-        Assert.Equal(2, "acd".Count(name => Network.Nodes[$"{name}"].Warnings is [var only] && only.Contains("no room", StringComparison.Ordinal)));
+        Assert.All(
+            "acd",
+            name => Assert.Contains(B.Received.Messages, got => Block(2_000_000, name).SequenceEqual((byte[])got)));
+        Assert.Equal(
+            2,
+            "acd".Count(name =>
+                Network.Nodes[$"{name}"].Warnings is [var only] && only.Contains("no room", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -94,6 +101,7 @@ public sealed class LargeMessageTests : TwoNodes
         Send(0, 5000);
         Pass(0.7);
 
-        Assert.Contains(B.Received.Messages, message => message is Circuits.CircuitProtocol.Delivery { Payload: byte[] });
+        Assert.Contains(
+            B.Received.Messages, message => message is Circuits.CircuitProtocol.Delivery { Payload: byte[] });
     }
 }

@@ -8,7 +8,8 @@ public sealed class LatencyRankTests : CallingNode
     [InlineData("on", "read", "a")]
     [InlineData("off", "read", "abc")]
     [InlineData("on", "read", "abc")]
-    public void The_faster_peer_is_selected_first_with_a_fixed_timeout_or_a_kind(string adaptive, string? kind, string nodes)
+    public void The_faster_peer_is_selected_first_with_a_fixed_timeout_or_a_kind(
+        string adaptive, string? kind, string nodes)
     {
         Start($"creto.circuit-breaker.adaptive-timeout.enabled = {adaptive}", nodes);
         for (var i = 0; i < 30; i++)

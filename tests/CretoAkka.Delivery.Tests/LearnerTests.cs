@@ -70,7 +70,8 @@ public sealed class LearnerTests : TwoNodes
         Pass(5);
 
         Assert.Equal(advice, A.EventsOf<PrimarySuspected>().Count);
-        Assert.Equal(advice, Network.Nodes["c"].EventsOf<PrimarySuspected>().Count); // Its quorum needs the report of a.
+        // Node c needs the report of node a for its quorum.
+        Assert.Equal(advice, Network.Nodes["c"].EventsOf<PrimarySuspected>().Count);
     }
 
     [Theory]

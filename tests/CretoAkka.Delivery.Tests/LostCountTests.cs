@@ -14,10 +14,15 @@ public sealed class LostCountTests : TwoNodes
     [InlineData(5, false, 0)]
     [InlineData(null, true, 10)]
     [InlineData(5, true, 0)]
-    public void A_message_that_waits_too_long_is_lost_unless_its_own_expiry_ends_it(int? expiry, bool isSubstitutable, int lost)
+    public void A_message_that_waits_too_long_is_lost_unless_its_own_expiry_ends_it(
+        int? expiry, bool isSubstitutable, int lost)
     {
         Start(ShortQueue);
-        var traits = new MessageTraits { Expiry = expiry is { } seconds ? Seconds(seconds) : null, Substitutable = isSubstitutable };
+        var traits = new MessageTraits
+        {
+            Expiry = expiry is { } seconds ? Seconds(seconds) : null,
+            Substitutable = isSubstitutable
+        };
 
         for (var outage = 1; outage <= 2; outage++)
         {

@@ -8,7 +8,8 @@ namespace CretoAkka.Delivery.Tests;
 public sealed class MissingProviderTests
 {
     private const string Quiet = "akka { loggers = [], stdout-loglevel = OFF }\n";
-    private const string Remoting = "akka { actor.provider = remote, remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 } }";
+    private const string Remoting =
+        "akka { actor.provider = remote, remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 } }";
 
     [Theory]
     [InlineData("", 1)]
@@ -22,11 +23,15 @@ public sealed class MissingProviderTests
 
     [Fact]
     public async Task A_connection_of_the_application_needs_no_provider() => Assert.Equal(
-        0, await WarningsAsync(ActorSystem.Create("a", Quiet), (circuits, peer) => circuits.ExpectConnection(peer, "/user/replica")));
+        0,
+        await WarningsAsync(
+            ActorSystem.Create("a", Quiet), (circuits, peer) => circuits.ExpectConnection(peer, "/user/replica")));
 
     [Fact]
     public async Task A_local_address_needs_no_provider() => Assert.Equal(
-        0, await WarningsAsync(ActorSystem.Create("a", Quiet), (circuits, peer) => circuits.AddPeer(peer, $"akka://a/user/{peer}")));
+        0,
+        await WarningsAsync(
+            ActorSystem.Create("a", Quiet), (circuits, peer) => circuits.AddPeer(peer, $"akka://a/user/{peer}")));
 
     private static void AddRemote(PeerCircuits circuits, string peer) =>
         circuits.AddPeer(peer, $"akka.tcp://{peer}@127.0.0.1:{NodeFiles.FreePort()}/user/replica");

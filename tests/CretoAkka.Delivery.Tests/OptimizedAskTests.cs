@@ -21,7 +21,11 @@ public sealed class OptimizedAskTests
 
     [Theory]
     [InlineData("DOTNET_TieredCompilation=0")]
-    [InlineData("DOTNET_TieredPGO=1", "DOTNET_TC_CallCountThreshold=20", "DOTNET_TC_BackgroundWorkerTimeoutMs=0", "DOTNET_TC_CallCountingDelayMs=0")]
+    [InlineData(
+        "DOTNET_TieredPGO=1",
+        "DOTNET_TC_CallCountThreshold=20",
+        "DOTNET_TC_BackgroundWorkerTimeoutMs=0",
+        "DOTNET_TC_CallCountingDelayMs=0")]
     public async Task An_open_circuit_refuses_every_direct_Ask_and_none_of_a_router(params string[] variables)
     {
         await using var child = new ChildProcess("dotnet", [ChildProgram.Path, Command], start =>

@@ -8,7 +8,8 @@ public sealed class OutageLogTests : TwoNodes
     [Theory]
     [InlineData("", "Closed -> Open")]
     [InlineData("creto.quorum.members { a = 1, b = 1 }", "stays closed")]
-    public void Each_outage_warns_at_its_beginning_and_at_its_end_with_its_length_and_its_losses(string hocon, string beginning)
+    public void Each_outage_warns_at_its_beginning_and_at_its_end_with_its_length_and_its_losses(
+        string hocon, string beginning)
     {
         Start($"creto.circuit-breaker.fallback.max-queue-time = 20s\n{hocon}");
 
@@ -21,7 +22,9 @@ public sealed class OutageLogTests : TwoNodes
             Cut(false);
             Pass(40);
 
-            var lines = A.Warnings.Skip(before).Where(line => line.StartsWith("Circuit b", StringComparison.Ordinal)).ToList();
+            var lines = A.Warnings.Skip(before)
+                .Where(line => line.StartsWith("Circuit b", StringComparison.Ordinal))
+                .ToList();
             Assert.All(lines[..^1], line => Assert.Contains(beginning, line, StringComparison.Ordinal));
             Assert.Distinct(lines);
             Assert.EndsWith($"lost meanwhile: {messages}", lines[^1], StringComparison.Ordinal);
@@ -42,13 +45,15 @@ public sealed class OutageLogTests : TwoNodes
         A.Circuits.SetMembership(2, ["a", "c"]);
         A.Circuits.RemovePeer("b");
         Send(0, 1);
-        Assert.StartsWith("Peer 'b' has left", Assert.Single(A.EventsOf<MessageRefused>()).Reason, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Peer 'b' has left", Assert.Single(A.EventsOf<MessageRefused>()).Reason, StringComparison.Ordinal);
 
         A.Circuits.SetMembership(3, ["a", "b", "c"]);
         Network.Introduce();
         Cut(false);
         Pass(40);
-        Assert.EndsWith("lost meanwhile: all that were sent while the peer was removed", A.Warnings[^1], StringComparison.Ordinal);
+        Assert.EndsWith(
+            "lost meanwhile: all that were sent while the peer was removed", A.Warnings[^1], StringComparison.Ordinal);
 
         Cut();
         Pass(5);

@@ -42,7 +42,9 @@ internal sealed class OutageRun(Group group, Random random)
             HoldsWhileOpen = random.Next(2) == 0,
         };
         using var group = new Group(scenario, random.Next());
-        return [.. new OutageRun(group, random).Run().DistinctBy(p => p.Split(':')[0]).Select(p => $"Seed {seed}: {p}")];
+        return [.. new OutageRun(group, random).Run()
+            .DistinctBy(p => p.Split(':')[0])
+            .Select(p => $"Seed {seed}: {p}")];
     }
 
     private static bool IsUp(VirtualNode node) => node is { IsDead: false, IsPaused: false };
@@ -126,7 +128,8 @@ internal sealed class OutageRun(Group group, Random random)
             else if (_unannounced.Contains((node, peer)))
                 yield return $"unannounced: {node.Name} has not announced the return of {peer}";
         }
-        if (node.Circuits.GetQuorum() is not { IsQuorumReached: true, IsLocalIsolationSuspected: false, Missing.Count: 0 })
+        if (node.Circuits.GetQuorum()
+            is not { IsQuorumReached: true, IsLocalIsolationSuspected: false, Missing.Count: 0 })
             yield return $"quorum: {node.Name} misses members";
         foreach (var error in node.Errors)
             yield return $"error: {error}";

@@ -24,12 +24,17 @@ internal sealed class OverflowCheck(Group group)
         List<string> problems = [];
         foreach (var (link, look) in looks)
         {
-            if (!_last.TryGetValue(link, out var before) || look is not { WasCutOff: false } || look.Overflowed <= before.Overflowed)
+            if (!_last.TryGetValue(link, out var before)
+                || look is not { WasCutOff: false }
+                || look.Overflowed <= before.Overflowed)
                 continue;
             var added = sent[link.From].Sum(message => (long)message.Bytes.Length + Overhead);
-            var closed = _last.Where(other => other.Key.From == link.From && (other.Value.IsClosed || looks[other.Key].IsClosed));
-            if (!(before.Bytes + added > group.Scenario.QueueBytes || closed.Sum(other => other.Value.Bytes) + added > group.Scenario.TotalBytes))
-                problems.Add($"overflow: {look.Overflowed - before.Overflowed} messages from {link.From} to {link.To}, which was never cut off");
+            var closed = _last
+                .Where(other => other.Key.From == link.From && (other.Value.IsClosed || looks[other.Key].IsClosed));
+            if (!(before.Bytes + added > group.Scenario.QueueBytes
+                || closed.Sum(other => other.Value.Bytes) + added > group.Scenario.TotalBytes))
+                problems.Add(
+                    $"overflow: {look.Overflowed - before.Overflowed} messages from {link.From} to {link.To}, which was never cut off");
         }
         foreach (var (link, look) in looks)
             _last[link] = look;
@@ -41,7 +46,8 @@ internal sealed class OverflowCheck(Group group)
         var (messages, circuit) = (group[link.From].GetMessages(link.To), group[link.From].GetStats(link.To));
         var isClosed = group[link.From].GetState(link.To) == CircuitState.Closed;
         var wasCutOff = !isClosed || circuit.Cause != TransitionCause.None;
-        return new(messages.QueuedBytes + (messages.Queued * Overhead), messages.Ledger.Overflowed, isClosed, wasCutOff);
+        return new(
+            messages.QueuedBytes + (messages.Queued * Overhead), messages.Ledger.Overflowed, isClosed, wasCutOff);
     }
 
     private readonly record struct Look(long Bytes, long Overflowed, bool IsClosed, bool WasCutOff);

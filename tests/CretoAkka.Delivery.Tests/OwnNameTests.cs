@@ -15,8 +15,10 @@ public sealed class OwnNameTests : TwoNodes
         A.Circuits.Send("a", 1);
         var refusals = new[]
         {
-            await Assert.ThrowsAsync<MessageRefusedException>(() => A.Circuits.GetActor("a").Ask<int>(2).WaitAsync(Seconds(60))),
-            await Assert.ThrowsAsync<MessageRefusedException>(() => A.Circuits.SendAsync("a", 3).AsTask().WaitAsync(Seconds(60))),
+            await Assert.ThrowsAsync<MessageRefusedException>(
+                () => A.Circuits.GetActor("a").Ask<int>(2).WaitAsync(Seconds(60))),
+            await Assert.ThrowsAsync<MessageRefusedException>(
+                () => A.Circuits.SendAsync("a", 3).AsTask().WaitAsync(Seconds(60))),
         };
 
         Assert.All(refusals, refusal => Assert.Contains("'a' is this node", refusal.Message, StringComparison.Ordinal));

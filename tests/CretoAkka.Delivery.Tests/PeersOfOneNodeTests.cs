@@ -14,7 +14,8 @@ public sealed class PeersOfOneNodeTests : TwoNodes
     [InlineData(2, "handed-over")]
     [InlineData(8, "handed-over")]
     [InlineData(2, "processed")]
-    public void Messages_and_replies_arrive_once_and_in_order_through_a_cut_and_a_restart_of_each_end(int actors, string ack)
+    public void Messages_and_replies_arrive_once_and_in_order_through_a_cut_and_a_restart_of_each_end(
+        int actors, string ack)
     {
         _actors = [.. Enumerable.Range(0, actors).Select(i => $"actor-{i}")];
         StartReceiver($"creto.session.ack = {ack}");
@@ -126,7 +127,8 @@ public sealed class PeersOfOneNodeTests : TwoNodes
         Assert.Contains("GetActor(peer, path)", warning, StringComparison.Ordinal);
     }
 
-    private static string AddressOf(string actor) => VirtualNode.AddressOf("b").Replace("replica", actor, StringComparison.Ordinal);
+    private static string AddressOf(string actor) =>
+        VirtualNode.AddressOf("b").Replace("replica", actor, StringComparison.Ordinal);
 
     private void StartReceiver(string hocon = "")
     {

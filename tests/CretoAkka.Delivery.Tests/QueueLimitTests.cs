@@ -173,7 +173,8 @@ public sealed class QueueLimitTests : TwoNodes
     [Fact]
     public void A_smaller_total_lowers_the_default_of_a_queue_but_not_a_chosen_size()
     {
-        var layers = CretoConfiguration.Reference.WithText("creto.circuit-breaker.fallback.max-total-bytes = 1MiB", "a");
+        var layers =
+            CretoConfiguration.Reference.WithText("creto.circuit-breaker.fallback.max-total-bytes = 1MiB", "a");
         Start(settings: layers.ToSettings());
         A.Circuits.Send("b", new byte[2_000_000]);
         Network.Settle();
@@ -221,7 +222,8 @@ public sealed class QueueLimitTests : TwoNodes
     [InlineData(false, 150)]
     [InlineData(true, 6, "creto.session.keep-alive = 5s")]
     [Trait("Category", "Long")]
-    public void A_peer_that_is_back_gets_all_that_it_asks_for_before_its_circuit_has_closed(bool restarts, int away, string hocon = "")
+    public void A_peer_that_is_back_gets_all_that_it_asks_for_before_its_circuit_has_closed(
+        bool restarts, int away, string hocon = "")
     {
         Start(hocon, roundTrip: 0.2);
         Network.Freeze("b");
@@ -274,7 +276,8 @@ public sealed class QueueLimitTests : TwoNodes
     public void A_restarted_peer_with_keys_gets_all_that_it_asks_for(int away)
     {
         var keys = "ab".ToDictionary(name => $"{name}", _ => Ed25519PeerAuthenticator.CreateKeyPair());
-        Network.Authenticators = name => new Ed25519PeerAuthenticator(keys[name].PrivateKey, keys.ToDictionary(key => (PeerId)key.Key, key => key.Value.PublicKey));
+        Network.Authenticators = name => new Ed25519PeerAuthenticator(
+            keys[name].PrivateKey, keys.ToDictionary(key => (PeerId)key.Key, key => key.Value.PublicKey));
         Start(roundTrip: 0.04);
         B.Circuits.Send("a", "hello");
         Pass(1);
@@ -295,7 +298,9 @@ public sealed class QueueLimitTests : TwoNodes
     [InlineData("half-open-max-calls = 1")]
     public void Asks_that_wait_behind_the_backlog_do_not_keep_the_session_from_closing_the_circuit(string setting)
     {
-        Start($"creto.circuit-breaker.{setting}\ncreto.circuit-breaker.adaptive-timeout.min-timeout = 2s", roundTrip: 0.08);
+        Start(
+            $"creto.circuit-breaker.{setting}\ncreto.circuit-breaker.adaptive-timeout.min-timeout = 2s",
+            roundTrip: 0.08);
         Network.Freeze("b");
         Network.PassUntil(() => State == CircuitState.Open, Seconds(10));
         SendMegabytes("b", 10);
@@ -303,14 +308,18 @@ public sealed class QueueLimitTests : TwoNodes
         Network.PassUntil(() => State == CircuitState.HalfOpen, Seconds(5));
         var never = new TaskCompletionSource<int>();
 
-        Network.PassUntil(() => State == CircuitState.Closed, Seconds(3), () => _ = A.Circuits.TryExecuteAsync("b", _ => new ValueTask<int>(never.Task)).AsTask());
+        Network.PassUntil(
+            () => State == CircuitState.Closed,
+            Seconds(3),
+            () => _ = A.Circuits.TryExecuteAsync("b", _ => new ValueTask<int>(never.Task)).AsTask());
     }
 
     [Theory]
     [InlineData("auto", true)]
     [InlineData("0s", false)]
     [Trait("Category", "Long")]
-    public void A_peer_that_calls_have_cut_off_gets_a_burst_that_it_asks_for_unless_there_is_no_grace(string grace, bool isWhole)
+    public void A_peer_that_calls_have_cut_off_gets_a_burst_that_it_asks_for_unless_there_is_no_grace(
+        string grace, bool isWhole)
     {
         Start($"creto.circuit-breaker.fallback.grace-period = {grace}", roundTrip: 0.04);
         B.Circuits.Send("a", "hello");
@@ -433,7 +442,8 @@ public sealed class QueueLimitTests : TwoNodes
     {
         Start();
         for (var i = 0; isByOwnTimeout && i < 5; i++)
-            _ = A.Circuits.ExecuteAsync("b", static _ => Task.FromException(new AskTimeoutException("too late"))).AsTask();
+            _ = A.Circuits.ExecuteAsync("b", static _ => Task.FromException(new AskTimeoutException("too late")))
+                .AsTask();
         if (!isByOwnTimeout)
             OpenByCallTimeouts();
 
@@ -549,7 +559,8 @@ public sealed class QueueLimitTests : TwoNodes
     [InlineData(false)]
     [InlineData(false, "creto.circuit-breaker.fallback.drain-rate = 500")]
     [InlineData(true)]
-    public void The_Ask_of_a_probe_call_leaves_although_it_is_bulk_or_substitutable(bool isSubstitutable, string hocon = "")
+    public void The_Ask_of_a_probe_call_leaves_although_it_is_bulk_or_substitutable(
+        bool isSubstitutable, string hocon = "")
     {
         Start(hocon);
         A.Circuits.DeclareTraits<string>(_ => isSubstitutable ? new() { Substitutable = true } : Bulk);
@@ -590,7 +601,8 @@ public sealed class QueueLimitTests : TwoNodes
     [Theory]
     [InlineData("", 0, 0.5)]
     [InlineData("creto.circuit-breaker.fallback.drain-rate = 500", 1.9, 2.5)]
-    public void A_backlog_drains_as_fast_as_the_peer_acknowledges_unless_a_rate_is_set(string hocon, double min, double max)
+    public void A_backlog_drains_as_fast_as_the_peer_acknowledges_unless_a_rate_is_set(
+        string hocon, double min, double max)
     {
         Start(hocon);
         CutUntilOpen();
@@ -634,14 +646,18 @@ public sealed class QueueLimitTests : TwoNodes
     [Fact]
     public void A_window_above_the_maximum_of_the_profile_wan_is_accepted_and_used()
     {
-        Start(settings: CretoConfiguration.Reference.WithProfile("wan").WithValue("creto.session.window.bytes", "32MiB").ToSettings());
+        Start(
+            settings: CretoConfiguration.Reference.WithProfile("wan")
+                .WithValue("creto.session.window.bytes", "32MiB")
+                .ToSettings());
         Network.Freeze("b");
         SendMegabytes("b", 30);
 
         Assert.Equal((0, 30), (Stats.Queued, Stats.Outstanding));
     }
 
-    private static string Total(int megabytes) => FormattableString.Invariant($"creto.circuit-breaker.fallback.max-total-bytes = {megabytes}MB");
+    private static string Total(int megabytes) =>
+        FormattableString.Invariant($"creto.circuit-breaker.fallback.max-total-bytes = {megabytes}MB");
 
     private static void Join(Thread thread)
     {
@@ -653,7 +669,11 @@ public sealed class QueueLimitTests : TwoNodes
     {
         var options = new Calls.CallOptions { Timeout = Seconds(0.1) };
         for (var i = 0; i < 5; i++)
-            _ = A.Circuits.ExecuteAsync("b", static token => new ValueTask<int>(new TaskCompletionSource<int>().Task.WaitAsync(token)), options: options).AsTask();
+            _ = A.Circuits.ExecuteAsync(
+                    "b",
+                    static token => new ValueTask<int>(new TaskCompletionSource<int>().Task.WaitAsync(token)),
+                    options: options)
+                .AsTask();
         Network.PassUntil(() => State == CircuitState.Open, Seconds(0.4));
     }
 

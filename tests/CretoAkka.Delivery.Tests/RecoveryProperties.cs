@@ -10,7 +10,8 @@ public sealed class RecoveryProperties
 
     [Fact]
     [Trait("Category", "Long")]
-    public void Calls_recover_after_repeated_hangs_have_lengthened_the_timeout_of_a_probe() => Check(firstSeed: 1029, runs: 1);
+    public void Calls_recover_after_repeated_hangs_have_lengthened_the_timeout_of_a_probe() =>
+        Check(firstSeed: 1029, runs: 1);
 
     [Fact]
     [Trait("Category", "Long")]

@@ -41,7 +41,9 @@ public sealed class RelayOutageTests : TwoNodes
 
         Assert.Equal(own, B.Received.Messages.OfType<string>().Count());
         Assert.Equal(Enumerable.Range(_votes - kept, kept), Numbers);
-        Assert.Contains(C.Warnings, warning => warning.StartsWith($"{_votes - kept} messages for b were dropped", StringComparison.Ordinal));
+        Assert.Contains(
+            C.Warnings,
+            warning => warning.StartsWith($"{_votes - kept} messages for b were dropped", StringComparison.Ordinal));
     }
 
     [Fact]

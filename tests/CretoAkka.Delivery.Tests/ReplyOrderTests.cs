@@ -61,7 +61,8 @@ public sealed class ReplyOrderTests : TwoNodes
     [InlineData(0.5, MessageClass.Normal)]
     [InlineData(0.5, MessageClass.Critical)]
     [Trait("Category", "Long")]
-    public async Task A_reply_passes_although_messages_of_all_three_classes_wait_for_the_target(double pause, MessageClass of)
+    public async Task A_reply_passes_although_messages_of_all_three_classes_wait_for_the_target(
+        double pause, MessageClass of)
     {
         Start();
         A.Circuits.DeclareTraits<byte[]>(_ => new() { Class = of });

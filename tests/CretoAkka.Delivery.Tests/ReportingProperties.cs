@@ -28,7 +28,15 @@ public sealed class ReportingProperties
         }
         Assert.Subset(
             seen,
-            new HashSet<string> { "ConsecutiveFailures", "FailureRate", "SlowCalls", "ProbeFailed", "CircuitClosed", "IsolationRefused" });
+            new HashSet<string>
+            {
+                "ConsecutiveFailures",
+                "FailureRate",
+                "SlowCalls",
+                "ProbeFailed",
+                "CircuitClosed",
+                "IsolationRefused"
+            });
     }
 
     private static ILookup<string, string> Run(int seed)

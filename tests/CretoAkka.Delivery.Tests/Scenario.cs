@@ -6,11 +6,20 @@ namespace CretoAkka.Delivery.Tests;
 /// <param name="HasKeys">Whether sessions are authenticated.</param>
 /// <param name="Confirms">Whether <c>ack</c> is <c>processed</c>.</param>
 /// <param name="Relays">Whether some messages are relayed.</param>
-/// <param name="IsGentle">Whether all faults end within the grace period and leave the processes running, so that no message may be lost.</param>
+/// <param name="IsGentle">
+/// Whether all faults end within the grace period and leave the processes running, so that no message may be lost.
+/// </param>
 /// <param name="QueueBytes">The limit of a queue, if the run sets one.</param>
 /// <param name="TotalBytes">The limit of all queues of a node, if the run sets one.</param>
 internal sealed record Scenario(
-    int Nodes, bool OwnConnections, bool HasKeys, bool Confirms, bool Relays, bool IsGentle, int? QueueBytes, int? TotalBytes)
+    int Nodes,
+    bool OwnConnections,
+    bool HasKeys,
+    bool Confirms,
+    bool Relays,
+    bool IsGentle,
+    int? QueueBytes,
+    int? TotalBytes)
 {
     /// <summary>Whether the nodes are members, and reach each other by detour.</summary>
     public bool Detours { get; init; }

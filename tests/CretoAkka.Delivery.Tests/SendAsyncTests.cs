@@ -16,7 +16,8 @@ public sealed class SendAsyncTests : TwoNodes
         Start();
         A.Circuits.AddPeer("c", new RecordingRef(A.System, _ => throw new IOException("broken")));
 
-        var refusal = await Assert.ThrowsAsync<MessageRefusedException>(() => A.Circuits.SendAsync("c", "hello").AsTask().WaitAsync(Seconds(20)));
+        var refusal = await Assert.ThrowsAsync<MessageRefusedException>(
+            () => A.Circuits.SendAsync("c", "hello").AsTask().WaitAsync(Seconds(20)));
 
         Assert.Contains("IOException, so it may not arrive: broken", refusal.Message, StringComparison.Ordinal);
     }
@@ -32,7 +33,8 @@ public sealed class SendAsyncTests : TwoNodes
             return MessageTraits.Default;
         });
 
-        var refusal = await Assert.ThrowsAsync<MessageRefusedException>(() => A.Circuits.SendAsync("b", "late").AsTask().WaitAsync(Seconds(20)));
+        var refusal = await Assert.ThrowsAsync<MessageRefusedException>(
+            () => A.Circuits.SendAsync("b", "late").AsTask().WaitAsync(Seconds(20)));
 
         Assert.Equal("Peer 'b' was removed.", refusal.Message);
     }
@@ -91,7 +93,8 @@ public sealed class SendAsyncTests : TwoNodes
         A.Circuits.ReleaseQuarantine("b");
         Drain();
 
-        Assert.Equal(Enumerable.Range(0, 10).Cast<object>().Concat(Enumerable.Repeat("other", 10)), B.Received.Messages);
+        Assert.Equal(
+            Enumerable.Range(0, 10).Cast<object>().Concat(Enumerable.Repeat("other", 10)), B.Received.Messages);
     }
 
     [Fact]
@@ -146,7 +149,8 @@ public sealed class SendAsyncTests : TwoNodes
 
         Assert.Contains("too large", await RefusalOf(SendAsync(new byte[17 << 20])), StringComparison.Ordinal);
         Assert.Contains("no traits", await RefusalOf(SendAsync(1L)), StringComparison.Ordinal);
-        Assert.Contains("expired", await RefusalOf(SendAsync(1, new() { Expiry = default(TimeSpan) })), StringComparison.Ordinal);
+        Assert.Contains(
+            "expired", await RefusalOf(SendAsync(1, new() { Expiry = default(TimeSpan) })), StringComparison.Ordinal);
         Assert.Contains("no address", await RefusalOf(A.Circuits.SendAsync("x", 1).AsTask()), StringComparison.Ordinal);
     }
 
@@ -175,11 +179,13 @@ public sealed class SendAsyncTests : TwoNodes
             for (var i = 0; i < 5000; i++)
                 await A.Circuits.SendAsync("b", (4 * i) + producer);
         })));
-        Network.PassUntil(() => producers.IsCompleted, TimeSpan.FromDays(1), () => Assert.InRange(Stats.Queued, 0, 100));
+        Network.PassUntil(
+            () => producers.IsCompleted, TimeSpan.FromDays(1), () => Assert.InRange(Stats.Queued, 0, 100));
         await producers;
         Drain();
 
-        Assert.All(Numbers.ToLookup(n => n % 4), own => Assert.Equal(Enumerable.Range(0, 5000), own.Select(n => n / 4)));
+        Assert.All(
+            Numbers.ToLookup(n => n % 4), own => Assert.Equal(Enumerable.Range(0, 5000), own.Select(n => n / 4)));
         Assert.Equal(20_000, Stats.Ledger.Delivered);
     }
 

@@ -307,7 +307,8 @@ public sealed class SharedTargetTests : TwoNodes
     [InlineData(false, false)]
     [InlineData(true, false)]
     [InlineData(false, true)]
-    public void A_confirmation_between_the_removal_of_a_peer_and_its_next_frame_counts(bool isAddedAgain, bool isToSupervisor)
+    public void A_confirmation_between_the_removal_of_a_peer_and_its_next_frame_counts(
+        bool isAddedAgain, bool isToSupervisor)
     {
         Start(Hocon);
         Send(0, 1);
@@ -317,7 +318,8 @@ public sealed class SharedTargetTests : TwoNodes
         if (isAddedAgain)
             B.Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
 
-        (isToSupervisor ? B.Circuits.Supervisor : B.Received.Senders[0]).Tell(new Processed(delivery.Peer, delivery.Number), ActorRefs.NoSender);
+        (isToSupervisor ? B.Circuits.Supervisor : B.Received.Senders[0])
+            .Tell(new Processed(delivery.Peer, delivery.Number), ActorRefs.NoSender);
         Pass(5);
 
         Assert.Equal(1, Stats.Ledger.Delivered);
@@ -329,7 +331,8 @@ public sealed class SharedTargetTests : TwoNodes
         Start(Hocon);
         Send(0, 1000);
         Pass(0.5);
-        var (deliveries, sender) = (B.Received.Messages.Cast<Circuits.CircuitProtocol.Delivery>().ToList(), B.Received.Senders[0]);
+        var (deliveries, sender) =
+            (B.Received.Messages.Cast<Circuits.CircuitProtocol.Delivery>().ToList(), B.Received.Senders[0]);
 
         deliveries.ForEach(delivery => sender.Tell(new Processed(delivery.Peer, delivery.Number), ActorRefs.NoSender));
         B.Circuits.RemovePeer("a");

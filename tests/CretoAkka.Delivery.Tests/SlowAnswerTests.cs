@@ -80,7 +80,8 @@ public sealed class SlowAnswerTests(ITestOutputHelper output) : CallingNode
     [InlineData("", 0, 10)]
     [InlineData("adaptive-timeout.enabled = off, request-timeout = 100ms", 100, 1000)]
     [InlineData("adaptive-timeout.enabled = off", 0, 0)]
-    public async Task In_an_hour_a_healthy_peer_fails_few_calls_unless_a_fixed_timeout_is_short(string settings, int min, int max)
+    public async Task In_an_hour_a_healthy_peer_fails_few_calls_unless_a_fixed_timeout_is_short(
+        string settings, int min, int max)
     {
         Start($"creto.circuit-breaker {{ {settings} }}", "a");
         var random = new Random(1);
@@ -98,7 +99,8 @@ public sealed class SlowAnswerTests(ITestOutputHelper output) : CallingNode
 
         await Task.WhenAny(Task.WhenAll([.. misses, .. pauses]));
         int[] failed = [misses.Count(call => call.IsFaulted), pauses.Count(call => call.IsFaulted)];
-        output.WriteLine($"Failed by cache misses: {failed[0]}, by pauses: {failed[1]}. A first hang: {Call(Never)!.Message}");
+        output.WriteLine(
+            $"Failed by cache misses: {failed[0]}, by pauses: {failed[1]}. A first hang: {Call(Never)!.Message}");
         Assert.All(failed, count => Assert.InRange(count, min, max));
     }
 }

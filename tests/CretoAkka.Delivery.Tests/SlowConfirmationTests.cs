@@ -102,9 +102,11 @@ public sealed class SlowConfirmationTests : TwoNodes
     [InlineData(5, 4000, 100)]
     [InlineData(2, 10_000, 2000)]
     [Trait("Category", "Long")]
-    public void Failed_jobs_do_not_slow_a_pool_that_confirms_the_others_out_of_order(int perStep, int bytes, int maxMilliseconds)
+    public void Failed_jobs_do_not_slow_a_pool_that_confirms_the_others_out_of_order(
+        int perStep, int bytes, int maxMilliseconds)
     {
-        var (random, running, got) = (new Random(1), new PriorityQueue<(long Number, IActorRef Circuit), TimeSpan>(), 0);
+        var (random, running, got) =
+            (new Random(1), new PriorityQueue<(long Number, IActorRef Circuit), TimeSpan>(), 0);
 
         Pass(20, () =>
         {
@@ -113,7 +115,10 @@ public sealed class SlowConfirmationTests : TwoNodes
             for (; _got.TryDequeue(out var next); got++)
             {
                 if (random.Next(10) > 0)
-                    running.Enqueue(next, Network.Now + TimeSpan.FromMilliseconds(random.Next(4) == 0 ? random.Next(maxMilliseconds) : 0));
+                    running.Enqueue(
+                        next,
+                        Network.Now + TimeSpan.FromMilliseconds(
+                            random.Next(4) == 0 ? random.Next(maxMilliseconds) : 0));
             }
             for (var i = 0; i < perStep; i++)
                 A.Circuits.Send("b", new byte[bytes]);
@@ -137,13 +142,17 @@ public sealed class SlowConfirmationTests : TwoNodes
     [InlineData(0.1, 0.5)]
     [InlineData(1, 1.5)]
     [InlineData(10, 11)]
-    public void Messages_flow_again_soon_after_a_target_has_lost_a_whole_window_without_stopping(double outage, double within)
+    public void Messages_flow_again_soon_after_a_target_has_lost_a_whole_window_without_stopping(
+        double outage, double within)
     {
         Send(0, 3000);
         Pass(outage); // The target loses messages meanwhile, like a supervisor whose child has stopped.
         var lost = Confirm(int.MaxValue, static _ => false);
 
-        Network.PassUntil(() => Stats.Ledger.Delivered == 3000 - lost, Seconds(within), () => Confirm(int.MaxValue, static _ => true));
+        Network.PassUntil(
+            () => Stats.Ledger.Delivered == 3000 - lost,
+            Seconds(within),
+            () => Confirm(int.MaxValue, static _ => true));
 
         Assert.InRange(lost, 1536, 2048 + 6); // The last quarter of a window may stay free.
     }
@@ -169,7 +178,9 @@ public sealed class SlowConfirmationTests : TwoNodes
         Network.PassUntil(() => A.EventsOf<CircuitOpened>().Count == 2, Seconds(5));
         Confirm(1, static _ => false);
 
-        var asks = Enumerable.Range(1, 2).Select(request => A.Circuits.GetActor("b").Ask(request, TimeSpan.FromHours(1))).ToList();
+        var asks = Enumerable.Range(1, 2)
+            .Select(request => A.Circuits.GetActor("b").Ask(request, TimeSpan.FromHours(1)))
+            .ToList();
         Pass(3, () => Confirm(1, static _ => true));
 
         Assert.Equal((CircuitState.Closed, 1), (State, Stats.Ledger.Delivered));
@@ -182,7 +193,8 @@ public sealed class SlowConfirmationTests : TwoNodes
     [InlineData(true, 0.9)]
     [InlineData(true, 3)]
     [InlineData(true, 20)]
-    public void One_failed_delivery_does_not_hold_back_bulk_or_substitutable_messages(bool isSubstitutable, double pause)
+    public void One_failed_delivery_does_not_hold_back_bulk_or_substitutable_messages(
+        bool isSubstitutable, double pause)
     {
         Send(0, 1);
         Pass(pause);
@@ -225,7 +237,8 @@ public sealed class SlowConfirmationTests : TwoNodes
     [InlineData(false, true)]
     [InlineData(true, false)]
     [InlineData(true, true)]
-    public void Bulk_and_substitutable_messages_leave_only_as_probes_while_nothing_is_confirmed(bool isSubstitutable, bool isCut)
+    public void Bulk_and_substitutable_messages_leave_only_as_probes_while_nothing_is_confirmed(
+        bool isSubstitutable, bool isCut)
     {
         Send(0, 1);
         Pass(0.1);
@@ -235,7 +248,10 @@ public sealed class SlowConfirmationTests : TwoNodes
         Send(1, 100, isSubstitutable ? new() { Substitutable = true } : Bulk);
         Pass(20);
 
-        Assert.InRange(Stats.Outstanding + Stats.Ledger.Delivered - 1, isCut ? 0 : 1, isCut ? 0 : isSubstitutable ? 1 : A.EventsOf<CircuitOpened>().Count);
+        Assert.InRange(
+            Stats.Outstanding + Stats.Ledger.Delivered - 1,
+            isCut ? 0 : 1,
+            isCut ? 0 : isSubstitutable ? 1 : A.EventsOf<CircuitOpened>().Count);
     }
 
     [Fact]
@@ -282,6 +298,7 @@ public sealed class SlowConfirmationTests : TwoNodes
 
     private sealed class Worker(ConcurrentQueue<(long Number, IActorRef Circuit)> got) : UntypedActor
     {
-        protected override void OnReceive(object message) => got.Enqueue((((Circuits.CircuitProtocol.Delivery)message).Number, Sender));
+        protected override void OnReceive(object message) =>
+            got.Enqueue((((Circuits.CircuitProtocol.Delivery)message).Number, Sender));
     }
 }

@@ -93,7 +93,8 @@ public sealed class StuckActorTests : TwoNodes
     public void A_stuck_target_is_back_when_it_goes_on_although_calls_opened_its_circuit(double phase)
     {
         StayStuck(2, statusEvery: 100);
-        void Call() => _ = A.Circuits.TryExecuteAsync("b", _ => ValueTask.FromException<int>(new IOException())).AsTask();
+        void Call() =>
+            _ = A.Circuits.TryExecuteAsync("b", _ => ValueTask.FromException<int>(new IOException())).AsTask();
         Pass(20 + phase, Call);
         _handler.Free();
         Pass(1, Call);
@@ -167,7 +168,9 @@ public sealed class StuckActorTests : TwoNodes
         Send(0, 10_000);
         Pass(15, Succeed);
 
-        var sent = Enumerable.Range(0, 2000).Select(i => A.Circuits.SendAsync("b", i, new MessageTraits { Substitutable = true }).AsTask()).ToList();
+        var sent = Enumerable.Range(0, 2000)
+            .Select(i => A.Circuits.SendAsync("b", i, new MessageTraits { Substitutable = true }).AsTask())
+            .ToList();
         Pass(3, Succeed);
 
         Assert.Equal(CircuitState.Closed, State);
@@ -192,7 +195,9 @@ public sealed class StuckActorTests : TwoNodes
 
         Network.PassUntil(() => State == CircuitState.Closed, Seconds(5));
         Pass(1);
-        var sent = Enumerable.Range(0, 10_000).Select(_ => A.Circuits.SendAsync("b", new byte[1000], new MessageTraits { Substitutable = true }).AsTask()).ToList();
+        var sent = Enumerable.Range(0, 10_000)
+            .Select(_ => A.Circuits.SendAsync("b", new byte[1000], new MessageTraits { Substitutable = true }).AsTask())
+            .ToList();
         Pass(30);
 
         await Task.WhenAll(sent).WaitAsync(Patience);
@@ -209,7 +214,9 @@ public sealed class StuckActorTests : TwoNodes
         SetRoundTrip(0.04);
         AddStandIn();
 
-        var sent = Enumerable.Range(0, 10_000).Select(_ => A.Circuits.SendAsync("b", new byte[1000], new MessageTraits { Substitutable = true }).AsTask()).ToList();
+        var sent = Enumerable.Range(0, 10_000)
+            .Select(_ => A.Circuits.SendAsync("b", new byte[1000], new MessageTraits { Substitutable = true }).AsTask())
+            .ToList();
 
         Pass(30);
         await Task.WhenAll(sent).WaitAsync(Patience);
@@ -501,7 +508,8 @@ public sealed class StuckActorTests : TwoNodes
         Network.Authenticators = name => new Ed25519PeerAuthenticator(
             keys[name].PrivateKey, keys.ToDictionary(key => (PeerId)key.Key, key => key.Value.PublicKey));
         foreach (var name in names)
-            Network.Start(name).System.ActorOf(name == "b" ? Props.Create(() => new Slow(_handler)) : Props.Empty, "slow");
+            Network.Start(name).System
+                .ActorOf(name == "b" ? Props.Create(() => new Slow(_handler)) : Props.Empty, "slow");
         var advice = Network.Nodes.ToDictionary(node => node.Key, node => new RecordingRef(node.Value.System));
         foreach (var node in Network.Nodes.Values)
         {
@@ -517,13 +525,15 @@ public sealed class StuckActorTests : TwoNodes
         Assert.Empty(advice["a"].Messages);
         Pass(5);
 
-        Assert.All("acd", name => Assert.Equal([new QuorumProtocol.PrimarySuspected("b", 1)], advice[$"{name}"].Messages));
+        Assert.All(
+            "acd", name => Assert.Equal([new QuorumProtocol.PrimarySuspected("b", 1)], advice[$"{name}"].Messages));
     }
 
     [Theory]
     [InlineData(1, 5)]
     [InlineData(null, 0)]
-    public void Votes_that_wait_for_a_slow_actor_expire_only_by_their_own_expiry_and_are_then_reported(int? expiry, int expired)
+    public void Votes_that_wait_for_a_slow_actor_expire_only_by_their_own_expiry_and_are_then_reported(
+        int? expiry, int expired)
     {
         StartWithSlowTarget("creto.circuit-breaker.fallback.max-queue-time = 3s");
         var dropped = new RecordingRef(A.System);
@@ -533,7 +543,9 @@ public sealed class StuckActorTests : TwoNodes
             Send(i, 1, new() { SupersedeKey = $"vote {i}", Expiry = expiry * Seconds(1) });
         Pass(4);
 
-        Assert.Equal((CircuitState.Closed, expired, expired, 0), (State, Stats.Ledger.Expired, dropped.Messages.Count, Stats.Ledger.Pending));
+        Assert.Equal(
+            (CircuitState.Closed, expired, expired, 0),
+            (State, Stats.Ledger.Expired, dropped.Messages.Count, Stats.Ledger.Pending));
     }
 
     [Fact]
@@ -578,7 +590,8 @@ public sealed class StuckActorTests : TwoNodes
         B.Circuits.Send("a", "begin");
         Network.PassUntil(() => refusal.Task.IsCompleted, Seconds(25));
 
-        Assert.Contains("is stuck", Assert.IsType<MessageRefusedException>(await refusal.Task).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "is stuck", Assert.IsType<MessageRefusedException>(await refusal.Task).Message, StringComparison.Ordinal);
     }
 
     private static string AddressOf(string node) => $"akka.tcp://{node}@{node}:1/user/slow";
@@ -629,7 +642,8 @@ public sealed class StuckActorTests : TwoNodes
     private void StartWithSlowTarget(string hocon = "", string mailbox = "")
     {
         Network.Start("a", hocon: hocon);
-        Network.Start("b", hocon: $"newest-first.mailbox-type = \"{typeof(NewestFirst).AssemblyQualifiedName}\"\n{hocon}");
+        Network.Start(
+            "b", hocon: $"newest-first.mailbox-type = \"{typeof(NewestFirst).AssemblyQualifiedName}\"\n{hocon}");
         var props = Props.Create(() => new Slow(_handler));
         B.System.ActorOf(mailbox == "" ? props : props.WithMailbox(mailbox), "slow");
         A.Circuits.AddPeer("b", AddressOf("b"));

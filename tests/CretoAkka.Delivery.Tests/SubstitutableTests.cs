@@ -120,7 +120,8 @@ public sealed class SubstitutableTests : TwoNodes
     [InlineData(MessageClass.Normal, 10, true)]
     [InlineData(MessageClass.Bulk, 35, false)]
     [Trait("Category", "Long")]
-    public void A_message_waits_for_its_own_peer_rather_than_behind_a_backlog(MessageClass of, int seconds, bool isRelayed)
+    public void A_message_waits_for_its_own_peer_rather_than_behind_a_backlog(
+        MessageClass of, int seconds, bool isRelayed)
     {
         StartWithDistantStandIn("creto.session.window.messages = 10");
         KeepBusy("c", waitsForRoom: true, MessageClass.Normal);

@@ -18,7 +18,10 @@ public sealed class SuspectedMemberTests : ThreeMembers
             Network.Freeze("a", false);
             Pass(20);
 
-            Assert.Equal("bcdefg", string.Concat(A.EventsOf<PeerRecovered>().Skip(6 * outage).Select(e => e.Peer.Value).Order(StringComparer.Ordinal)));
+            Assert.Equal(
+                "bcdefg",
+                string.Concat(A.EventsOf<PeerRecovered>().Skip(6 * outage)
+                    .Select(e => e.Peer.Value).Order(StringComparer.Ordinal)));
         }
     }
 

@@ -47,7 +47,8 @@ internal sealed class Traffic(Group group, Random random)
     // connections stays below the queue limit of a cut-off peer.
     private void Burst(string from, string to)
     {
-        var isCareful = group.Scenario is { IsGentle: true, OwnConnections: true } && group[from].GetMessages(to).Queued > 0;
+        var isCareful = group.Scenario is { IsGentle: true, OwnConnections: true }
+            && group[from].GetMessages(to).Queued > 0;
         var (count, of, maxBytes) = (isCareful ? 50 : random.Next(3000), Class(), random.Next(8) == 0 ? 6000 : 300);
         for (var i = 0; i < count; i++)
             Send(from, to, random.Next(10, maxBytes), random.Next(20) == 0 ? Traits(of) : new() { Class = of });
@@ -74,11 +75,13 @@ internal sealed class Traffic(Group group, Random random)
         var isRelayed = !isPlain && group.Scenario.Relays && bytes < 1000 && random.Next(50) == 0;
         var isIgnored = !isPlain && group.Scenario is { Confirms: true, IsGentle: false } && random.Next(2000) == 0;
         var isForLog = group.Scenario.Layout != Layout.OneActor && !isRelayed && random.Next(2) == 0;
-        var message = group.Journal.Add(from, to, isForLog ? Group.LogName : Group.TargetName, bytes, traits, isRelayed, isIgnored, random);
+        var message = group.Journal.Add(
+            from, to, isForLog ? Group.LogName : Group.TargetName, bytes, traits, isRelayed, isIgnored, random);
         if (isRelayed)
             group[from].Relay(to, message.Bytes, traits);
         else if (isForLog && group.Scenario.Layout == Layout.ByPath)
-            group[from].GetActor(to, $"/user/{Group.LogName}").Tell(new Circuits.CircuitProtocol.Send(to, message.Bytes, traits), null);
+            group[from].GetActor(to, $"/user/{Group.LogName}")
+                .Tell(new Circuits.CircuitProtocol.Send(to, message.Bytes, traits), null);
         else
             group[from].Send(isForLog ? group.PeersAt(to)[^1] : to, message.Bytes, traits);
         return message;

@@ -11,7 +11,8 @@ public sealed class TripLogTests : CallingNode
         for (var call = 1; call <= 5; call++)
         {
             var error = new IOException($"call {call}\nfailed{new string('!', 5000)}");
-            var result = await A.Circuits.TryExecuteAsync("b", _ => isThrown ? throw error : Task.FromException<int>(error));
+            var result =
+                await A.Circuits.TryExecuteAsync("b", _ => isThrown ? throw error : Task.FromException<int>(error));
             Assert.Same(error, result.Error);
         }
         Network.Settle();

@@ -39,7 +39,8 @@ public abstract class TwoNodes : IDisposable
     protected void UseThreadPool() => Network = new();
 
     /// <summary>Starts nodes that know each other, and waits until their timeouts have adapted.</summary>
-    protected void Start(string hocon = "", string nodes = "ab", double roundTrip = 0.01, CretoSettings? settings = null)
+    protected void Start(
+        string hocon = "", string nodes = "ab", double roundTrip = 0.01, CretoSettings? settings = null)
     {
         foreach (var name in nodes)
             Network.Start($"{name}", settings, hocon);

@@ -25,7 +25,9 @@ public sealed class WatchTests : TwoNodes
         }
 
         var warning = Assert.Single(B.Warnings);
-        Assert.All(["Watch", "CircuitOpened", "PeerRecovered"], name => Assert.Contains(name, warning, StringComparison.Ordinal));
+        Assert.All(
+            ["Watch", "CircuitOpened", "PeerRecovered"],
+            name => Assert.Contains(name, warning, StringComparison.Ordinal));
         A.Dispose();
         Pass(30);
         Assert.Empty(B.Received.Messages);

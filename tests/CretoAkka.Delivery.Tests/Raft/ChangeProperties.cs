@@ -9,7 +9,8 @@ public sealed class ChangeProperties
 
     [Fact]
     [Trait("Category", "Long")]
-    public void A_raft_changes_its_members_as_fast_for_other_seeds() => Check((int)(LongSeeds.First % 1_000_000_000), runs: 12);
+    public void A_raft_changes_its_members_as_fast_for_other_seeds() =>
+        Check((int)(LongSeeds.First % 1_000_000_000), runs: 12);
 
     private static void Check(int firstSeed, int runs)
     {

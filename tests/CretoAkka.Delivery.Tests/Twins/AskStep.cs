@@ -1,6 +1,8 @@
 namespace CretoAkka.Delivery.Tests.Twins;
 
-/// <summary>Starts several Asks at once, and awaits them in the handler or pipes their completion to the actor.</summary>
+/// <summary>
+/// Starts several Asks at once, and awaits them in the handler or pipes their completion to the actor.
+/// </summary>
 internal sealed class AskStep(ActorName to, int count, int size, bool awaits) : Step
 {
     public override void Run(Turn turn)

@@ -44,7 +44,7 @@ internal static class Difference
 
     public static IReadOnlyList<string> All { get; } =
     [
-        DirectAsk, Restart, Watch, SenderPath, ForwardedReply, BlockedReply, SeveralPeers, MessageTypes, Hashing, ThirdNode,
-        ClusterWatch,
+        DirectAsk, Restart, Watch, SenderPath, ForwardedReply, BlockedReply, SeveralPeers, MessageTypes,
+        Hashing, ThirdNode, ClusterWatch,
     ];
 }

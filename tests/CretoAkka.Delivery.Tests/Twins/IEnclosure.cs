@@ -20,12 +20,15 @@ internal interface IEnclosure
 
     internal sealed record Snapshot(Dictionary<int, bool> State) : IEnclosure
     {
-        public string Describe() => $"a snapshot of {State.Count} with {State.Where(entry => entry.Value).Sum(entry => entry.Key)}";
+        public string Describe() =>
+            $"a snapshot of {State.Count} with {State.Where(entry => entry.Value).Sum(entry => entry.Key)}";
     }
 
-    internal sealed record Voters(HashSet<int> Ids, IReadOnlySet<string> Learners, SortedDictionary<long, string> Names) : IEnclosure
+    internal sealed record Voters(HashSet<int> Ids, IReadOnlySet<string> Learners, SortedDictionary<long, string> Names)
+        : IEnclosure
     {
-        public string Describe() => $"voters {string.Join(' ', Ids)} {string.Join(' ', Learners)} {string.Join(' ', Names)}";
+        public string Describe() =>
+            $"voters {string.Join(' ', Ids)} {string.Join(' ', Learners)} {string.Join(' ', Names)}";
     }
 
     internal sealed class Term(long number) : IEnclosure

@@ -14,7 +14,8 @@ internal sealed class ProgramGenerator
     private char? _dead;
     private ActorName _blocker;
 
-    private ProgramGenerator(long seed, Layout layout) => (_random, _layout) = (new((int)(seed % int.MaxValue)), layout);
+    private ProgramGenerator(long seed, Layout layout) =>
+        (_random, _layout) = (new((int)(seed % int.MaxValue)), layout);
 
     private IEnumerable<char> Living => ActorName.Nodes.Where(node => node != _dead);
 

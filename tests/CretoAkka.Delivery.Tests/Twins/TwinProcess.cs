@@ -22,7 +22,8 @@ internal static class TwinProcess
         var profiles = arguments.Intersect(CretoConfiguration.ProfileNames).ToList();
         var defaults = profiles.Aggregate(CretoConfiguration.Reference, (below, name) => below.WithProfile(name));
         var layout = LayoutOf(arguments);
-        foreach (var seed in arguments.Except([.. profiles, $"{layout}"]).Select(argument => long.Parse(argument, CultureInfo.InvariantCulture)))
+        foreach (var seed in arguments.Except([.. profiles, $"{layout}"])
+            .Select(argument => long.Parse(argument, CultureInfo.InvariantCulture)))
         {
             var program = ProgramGenerator.Draw(seed, layout);
             var comparison = new Comparison(

@@ -58,7 +58,8 @@ public sealed class GrpcTests : HttpTest
     {
         using var channel = Channel();
 
-        await Assert.ThrowsAsync<RpcException>(() => new Echo.EchoClient(channel).OnceAsync(new() { Text = "Unavailable" }).ResponseAsync);
+        await Assert.ThrowsAsync<RpcException>(
+            () => new Echo.EchoClient(channel).OnceAsync(new() { Text = "Unavailable" }).ResponseAsync);
 
         Assert.Equal(1, Stats.Failures);
     }
@@ -67,11 +68,13 @@ public sealed class GrpcTests : HttpTest
     public async Task A_body_that_cannot_be_read_is_no_failure_over_HTTP_2()
     {
         using var client = Client();
-        (client.DefaultRequestVersion, client.DefaultVersionPolicy) = (new(2, 0), HttpVersionPolicy.RequestVersionExact);
+        (client.DefaultRequestVersion, client.DefaultVersionPolicy) =
+            (new(2, 0), HttpVersionPolicy.RequestVersionExact);
         var body = new System.IO.Pipelines.Pipe();
         await body.Writer.CompleteAsync(new IOException("The disk has failed."));
 
-        await Assert.ThrowsAsync<HttpRequestException>(() => client.PostAsync(Once, new StreamContent(body.Reader.AsStream())));
+        await Assert.ThrowsAsync<HttpRequestException>(
+            () => client.PostAsync(Once, new StreamContent(body.Reader.AsStream())));
 
         Assert.Equal((0, 1), (Stats.Failures, Stats.Neutral));
     }
@@ -82,13 +85,16 @@ public sealed class GrpcTests : HttpTest
     public async Task A_request_or_response_beyond_a_limit_is_no_failure_over_HTTP_2(int query, int responseHeader)
     {
         await using var peer = await Server.StartAsync(
-            app => app.MapGet("/large", (HttpResponse response) => { response.Headers["Large"] = new string('x', responseHeader); }),
+            app => app.MapGet(
+                "/large", (HttpResponse response) => { response.Headers["Large"] = new string('x', responseHeader); }),
             protocols: HttpProtocols.Http2);
         var sockets = new SocketsHttpHandler { UseProxy = false, MaxResponseHeadersLength = 1 };
         using var client = new HttpClient(new PeerCircuitHandler(Circuits) { InnerHandler = sockets });
-        (client.DefaultRequestVersion, client.DefaultVersionPolicy) = (new(2, 0), HttpVersionPolicy.RequestVersionExact);
+        (client.DefaultRequestVersion, client.DefaultVersionPolicy) =
+            (new(2, 0), HttpVersionPolicy.RequestVersionExact);
 
-        await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync(peer.At($"/large?{new string('x', query)}")));
+        await Assert.ThrowsAsync<HttpRequestException>(
+            () => client.GetAsync(peer.At($"/large?{new string('x', query)}")));
 
         Assert.Equal(0, Circuits.GetStats(peer.Peer).Failures);
     }
@@ -97,8 +103,10 @@ public sealed class GrpcTests : HttpTest
     public async Task A_request_in_a_version_that_the_peer_does_not_speak_is_no_failure()
     {
         await using var peer = await Server.StartAsync(protocols: HttpProtocols.Http1);
-        using var client = new HttpClient(new PeerCircuitHandler(Circuits) { InnerHandler = new SocketsHttpHandler { UseProxy = false } });
-        (client.DefaultRequestVersion, client.DefaultVersionPolicy) = (new(2, 0), HttpVersionPolicy.RequestVersionExact);
+        using var client = new HttpClient(
+            new PeerCircuitHandler(Circuits) { InnerHandler = new SocketsHttpHandler { UseProxy = false } });
+        (client.DefaultRequestVersion, client.DefaultVersionPolicy) =
+            (new(2, 0), HttpVersionPolicy.RequestVersionExact);
 
         await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync(peer.At("/ok")));
 
@@ -112,9 +120,15 @@ public sealed class GrpcTests : HttpTest
         using var frozen = new TcpListener(IPAddress.Loopback, 0);
         frozen.Start();
         var second = TimeSpan.FromSeconds(1);
-        var sockets = new SocketsHttpHandler { UseProxy = false, KeepAlivePingDelay = second, KeepAlivePingTimeout = second };
-        using var client = new HttpClient(new PeerCircuitHandler(Circuits, new() { TimeoutOf = _ => Timeout.InfiniteTimeSpan }) { InnerHandler = sockets });
-        (client.DefaultRequestVersion, client.DefaultVersionPolicy) = (new(2, 0), HttpVersionPolicy.RequestVersionExact);
+        var sockets =
+            new SocketsHttpHandler { UseProxy = false, KeepAlivePingDelay = second, KeepAlivePingTimeout = second };
+        using var client = new HttpClient(
+            new PeerCircuitHandler(Circuits, new() { TimeoutOf = _ => Timeout.InfiniteTimeSpan })
+            {
+                InnerHandler = sockets
+            });
+        (client.DefaultRequestVersion, client.DefaultVersionPolicy) =
+            (new(2, 0), HttpVersionPolicy.RequestVersionExact);
 
         await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync($"http://{frozen.LocalEndpoint}"));
 
@@ -127,7 +141,8 @@ public sealed class GrpcTests : HttpTest
         await using var dying = await Server.StartAsync(protocols: HttpProtocols.Http2);
         var (peer, address) = (dying.Peer, dying.At("/upload"));
         using var client = Client();
-        (client.DefaultRequestVersion, client.DefaultVersionPolicy) = (new(2, 0), HttpVersionPolicy.RequestVersionExact);
+        (client.DefaultRequestVersion, client.DefaultVersionPolicy) =
+            (new(2, 0), HttpVersionPolicy.RequestVersionExact);
         dying.Hangs = true;
         var upload = client.PostAsync(address, new ByteArrayContent(new byte[8_000_000]));
         await dying.ReceivesAsync("/upload");

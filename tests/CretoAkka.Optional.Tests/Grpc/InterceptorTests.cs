@@ -11,7 +11,9 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace CretoAkka.Grpc.Tests;
 
-/// <summary>The interceptor of CretoAkka.Grpc, with real channels and servers. The base timeout is two seconds.</summary>
+/// <summary>
+/// The interceptor of CretoAkka.Grpc, with real channels and servers. The base timeout is two seconds.
+/// </summary>
 public sealed class InterceptorTests : HttpTest, IDisposable
 {
     private static readonly DateTime Distant = new(2200, 1, 1, 0, 0, 0, DateTimeKind.Utc);
@@ -149,9 +151,12 @@ public sealed class InterceptorTests : HttpTest, IDisposable
     [InlineData(Kind.Unary, 1, 1)]
     [InlineData(Kind.Blocking, 1, 1)]
     [InlineData(Kind.ServerStreaming, 1, 0)]
-    public async Task DeadlineExceeded_is_a_failure_only_of_a_unary_call_that_has_run_for_a_second(Kind kind, double seconds, int failures)
+    public async Task DeadlineExceeded_is_a_failure_only_of_a_unary_call_that_has_run_for_a_second(
+        Kind kind, double seconds, int failures)
     {
-        Assert.Equal("DeadlineExceeded", await HoldAsync(Intercepted(), kind, seconds, "DeadlineExceeded", new(deadline: Distant)));
+        Assert.Equal(
+            "DeadlineExceeded",
+            await HoldAsync(Intercepted(), kind, seconds, "DeadlineExceeded", new(deadline: Distant)));
 
         Assert.Equal((0, failures), Counts);
     }
@@ -188,10 +193,18 @@ public sealed class InterceptorTests : HttpTest, IDisposable
     {
         Circuits.UpdateSettings(Circuits.Settings.Default with
         {
-            AdaptiveTimeout = Circuits.Settings.Default.AdaptiveTimeout! with { BaseTimeout = TimeSpan.FromMinutes(1), MaxTimeout = TimeSpan.FromMinutes(1) },
+            AdaptiveTimeout = Circuits.Settings.Default.AdaptiveTimeout! with
+            {
+                BaseTimeout = TimeSpan.FromMinutes(1),
+                MaxTimeout = TimeSpan.FromMinutes(1)
+            },
         });
         Virtual.Bring(Server.Peer, CircuitState.HalfOpen);
-        await CallAsync(Intercepted(), Kind.Unary, "hello", new(deadline: TimeProvider.System.GetUtcNow().UtcDateTime.AddSeconds(50)));
+        await CallAsync(
+            Intercepted(),
+            Kind.Unary,
+            "hello",
+            new(deadline: TimeProvider.System.GetUtcNow().UtcDateTime.AddSeconds(50)));
 
         Circuits.SetHealthCheck(Server.Peer, _ => Task.FromResult(true));
         Pass(300);
@@ -211,7 +224,8 @@ public sealed class InterceptorTests : HttpTest, IDisposable
             Assert.True(await chat.ResponseStream.MoveNext());
         }
 
-        Assert.Equal((CircuitState.Closed, Circuits.Settings.Default.Circuit.SuccessThreshold), (Stats.State, Stats.Successes));
+        Assert.Equal(
+            (CircuitState.Closed, Circuits.Settings.Default.Circuit.SuccessThreshold), (Stats.State, Stats.Successes));
     }
 
     [Fact]
@@ -241,7 +255,8 @@ public sealed class InterceptorTests : HttpTest, IDisposable
         using var refuses = new FuncHandler((_, _) =>
         {
             Pass(seconds);
-            throw new HttpRequestException(HttpRequestError.HttpProtocolError, "refused", new HttpProtocolException(0x7, "refused", null));
+            throw new HttpRequestException(
+                HttpRequestError.HttpProtocolError, "refused", new HttpProtocolException(0x7, "refused", null));
         });
         using var channel = GrpcChannel.ForAddress(Server.Address, new() { HttpHandler = refuses });
 
@@ -272,20 +287,23 @@ public sealed class InterceptorTests : HttpTest, IDisposable
 
         await chat.RequestStream.WriteAsync(new() { Text = "Unavailable" });
 
-        Assert.Equal("as asked", (await Assert.ThrowsAsync<RpcException>(() => chat.ResponseStream.MoveNext())).Status.Detail);
+        Assert.Equal(
+            "as asked", (await Assert.ThrowsAsync<RpcException>(() => chat.ResponseStream.MoveNext())).Status.Detail);
         Assert.Equal((1, 0), Counts);
     }
 
     [Theory]
     [InlineData("hello", CircuitState.Closed)]
     [InlineData("Unavailable", CircuitState.Open)]
-    public async Task Unary_calls_with_a_distant_deadline_need_no_permit_and_still_decide_a_half_open_circuit(string text, CircuitState state)
+    public async Task Unary_calls_with_a_distant_deadline_need_no_permit_and_still_decide_a_half_open_circuit(
+        string text, CircuitState state)
     {
         Virtual.Bring(Server.Peer, CircuitState.HalfOpen);
         var (echo, ready) = (Intercepted(), new TaskCompletionSource());
         _service.Ready = ready.Task;
 
-        var polls = Task.WhenAll(Enumerable.Range(0, 3).Select(_ => CallAsync(echo, Kind.Unary, text, new(deadline: Distant))));
+        var polls =
+            Task.WhenAll(Enumerable.Range(0, 3).Select(_ => CallAsync(echo, Kind.Unary, text, new(deadline: Distant))));
         Assert.Equal(0, Stats.ProbesInFlight);
         ready.SetResult();
 
@@ -342,7 +360,9 @@ public sealed class InterceptorTests : HttpTest, IDisposable
         {
             try
             {
-                await (isFromFile ? File.ReadAllTextAsync("no-such-token") : tokens.GetStringAsync(tokenServer.Address));
+                await (isFromFile
+                    ? File.ReadAllTextAsync("no-such-token")
+                    : tokens.GetStringAsync(tokenServer.Address));
             }
             catch (Exception error) when (isWrapped)
             {
@@ -351,9 +371,12 @@ public sealed class InterceptorTests : HttpTest, IDisposable
             return await send();
         });
         handler.InnerHandler = new SocketsHttpHandler { UseProxy = false };
-        using var channel = GrpcChannel.ForAddress(Server.Address, new() { HttpHandler = handler, DisposeHttpClient = true });
+        using var channel =
+            GrpcChannel.ForAddress(Server.Address, new() { HttpHandler = handler, DisposeHttpClient = true });
 
-        Assert.Equal("Unavailable", await CallAsync(new(channel.Intercept(new PeerCircuitInterceptor(Circuits, Server.Peer))), Kind.Unary));
+        Assert.Equal(
+            "Unavailable",
+            await CallAsync(new(channel.Intercept(new PeerCircuitInterceptor(Circuits, Server.Peer))), Kind.Unary));
 
         Assert.Equal((0, 0), Counts);
     }
@@ -377,7 +400,9 @@ public sealed class InterceptorTests : HttpTest, IDisposable
         var invoker = Channel().Intercept(new PeerCircuitInterceptor(Circuits, Server.Peer));
 
         var error = await Assert.ThrowsAsync<RpcException>(
-            () => invoker.AsyncUnaryCall(new Method<Word, Word>(MethodType.Unary, "Echo", "Once", garbled, garbled), null, default, new()).ResponseAsync);
+            () => invoker.AsyncUnaryCall(
+                    new Method<Word, Word>(MethodType.Unary, "Echo", "Once", garbled, garbled), null, default, new())
+                .ResponseAsync);
 
         Assert.Equal((StatusCode.Unavailable, 0), (error.StatusCode, Stats.Failures));
     }
@@ -385,7 +410,9 @@ public sealed class InterceptorTests : HttpTest, IDisposable
     [Fact]
     public async Task A_write_that_fails_is_a_failure_although_the_channel_would_try_again()
     {
-        var invoker = Channel().Intercept(new BetweenAttempts()).Intercept(new PeerCircuitInterceptor(Circuits, Server.Peer));
+        var invoker = Channel()
+            .Intercept(new BetweenAttempts())
+            .Intercept(new PeerCircuitInterceptor(Circuits, Server.Peer));
 
         using (var chat = new Echo.EchoClient(invoker).Chat())
             await Assert.ThrowsAsync<RpcException>(() => chat.RequestStream.WriteAsync(new()));
@@ -409,7 +436,8 @@ public sealed class InterceptorTests : HttpTest, IDisposable
     public async Task The_checks_of_another_port_keep_their_HTTP_version_after_an_intercepted_call()
     {
         await using var health = await Server.StartAsync();
-        using var checks = Handler(new() { HealthCheckPath = "/health", PeerOf = _ => Server.Peer, Peers = { health.Address } });
+        using var checks =
+            Handler(new() { HealthCheckPath = "/health", PeerOf = _ => Server.Peer, Peers = { health.Address } });
         using var handler = Handler(new() { HealthCheckPath = "/health" });
         using var channel = GrpcChannel.ForAddress(Server.Address, new() { HttpHandler = handler });
         await CallAsync(new(channel.Intercept(new PeerCircuitInterceptor(Circuits, Server.Peer))), Kind.Unary);
@@ -490,7 +518,9 @@ public sealed class InterceptorTests : HttpTest, IDisposable
     [MemberData(nameof(Kinds))]
     public async Task A_client_from_the_factory_counts_a_call_once_although_it_has_the_handler_too(Kind kind)
     {
-        var services = new ServiceCollection().AddSingleton(System).ConfigureHttpClientDefaults(all => all.AddPeerCircuitHandler());
+        var services = new ServiceCollection()
+            .AddSingleton(System)
+            .ConfigureHttpClientDefaults(all => all.AddPeerCircuitHandler());
         services.AddGrpcClient<Echo.EchoClient>(client => client.Address = Server.Address)
             .ConfigurePrimaryHttpMessageHandler(() => new SocketsHttpHandler { UseProxy = false })
             .AddPeerCircuitInterceptor(Server.Peer);
@@ -557,14 +587,17 @@ public sealed class InterceptorTests : HttpTest, IDisposable
     [Theory]
     [InlineData(29, "hello")]
     [InlineData(31, "DeadlineExceeded CircuitTimeoutException")]
-    public async Task A_call_that_waits_for_ready_without_a_deadline_gets_the_longest_timeout(int seconds, string end) =>
-        Assert.Equal(end, await HoldAsync(Intercepted(), Kind.Unary, seconds, options: new CallOptions().WithWaitForReady()));
+    public async Task A_call_that_waits_for_ready_without_a_deadline_gets_the_longest_timeout(
+        int seconds, string end) =>
+        Assert.Equal(
+            end, await HoldAsync(Intercepted(), Kind.Unary, seconds, options: new CallOptions().WithWaitForReady()));
 
     [Theory]
     [MemberData(nameof(Kinds))]
     public async Task IsFailure_judges_the_statuses_of_the_peer(Kind kind)
     {
-        var options = new PeerCircuitInterceptorOptions { IsFailure = status => status.StatusCode == StatusCode.Internal };
+        var options =
+            new PeerCircuitInterceptorOptions { IsFailure = status => status.StatusCode == StatusCode.Internal };
         var echo = new Echo.EchoClient(Channel().Intercept(new PeerCircuitInterceptor(Circuits, Server.Peer, options)));
 
         await CallAsync(echo, kind, "Unavailable");
@@ -604,10 +637,17 @@ public sealed class InterceptorTests : HttpTest, IDisposable
     private protected override Task<Server> StartServerAsync() => StartAsync();
 
     private static string PathOf(Kind kind) =>
-        "/Echo/" + kind switch { Kind.ServerStreaming => "Watch", Kind.ClientStreaming => "Upload", Kind.Duplex => "Chat", _ => "Once" };
+        "/Echo/" + kind switch
+        {
+            Kind.ServerStreaming => "Watch",
+            Kind.ClientStreaming => "Upload",
+            Kind.Duplex => "Chat",
+            _ => "Once"
+        };
 
     // Returns the answer, or the status with the type of the library's exception.
-    private static async Task<string> CallAsync(Echo.EchoClient echo, Kind kind, string text = "hello", CallOptions options = default)
+    private static async Task<string> CallAsync(
+        Echo.EchoClient echo, Kind kind, string text = "hello", CallOptions options = default)
     {
         try
         {
@@ -615,7 +655,9 @@ public sealed class InterceptorTests : HttpTest, IDisposable
         }
         catch (RpcException e)
         {
-            var own = e.Status.DebugException is CircuitOpenException or CircuitTimeoutException ? e.Status.DebugException : null;
+            var own = e.Status.DebugException is CircuitOpenException or CircuitTimeoutException
+                ? e.Status.DebugException
+                : null;
             return $"{e.StatusCode} {own?.GetType().Name}".TrimEnd();
         }
     }
@@ -625,7 +667,8 @@ public sealed class InterceptorTests : HttpTest, IDisposable
         switch (kind)
         {
             case Kind.Blocking:
-                return await Task.Factory.StartNew(() => echo.Once(word, options), default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+                return await Task.Factory.StartNew(
+                    () => echo.Once(word, options), default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
             case Kind.Unary:
                 return await echo.OnceAsync(word, options);
             case Kind.ServerStreaming:
@@ -652,7 +695,8 @@ public sealed class InterceptorTests : HttpTest, IDisposable
         await requests.CompleteAsync();
     }
 
-    private async Task<string> HoldAsync(Echo.EchoClient echo, Kind kind, double seconds, string text = "hello", CallOptions options = default)
+    private async Task<string> HoldAsync(
+        Echo.EchoClient echo, Kind kind, double seconds, string text = "hello", CallOptions options = default)
     {
         var (ready, before) = (new TaskCompletionSource(), Server.Count(PathOf(kind)));
         _service.Ready = ready.Task;
@@ -664,7 +708,11 @@ public sealed class InterceptorTests : HttpTest, IDisposable
     }
 
     private Task<Server> StartAsync(int port = 0) =>
-        Server.StartAsync(app => app.MapGrpcService<EchoService>(), s => s.AddSingleton(_service).AddGrpc(), HttpProtocols.Http2, port);
+        Server.StartAsync(
+            app => app.MapGrpcService<EchoService>(),
+            s => s.AddSingleton(_service).AddGrpc(),
+            HttpProtocols.Http2,
+            port);
 
     private GrpcChannel Channel(Uri? address = null)
     {
@@ -681,17 +729,25 @@ public sealed class InterceptorTests : HttpTest, IDisposable
     }
 
     // The peer has the same name at any address, so that Stats describes it.
-    private Echo.EchoClient Intercepted(Uri? address = null) => new(Channel(address).Intercept(new PeerCircuitInterceptor(Circuits, Server.Peer)));
+    private Echo.EchoClient Intercepted(Uri? address = null) =>
+        new(Channel(address).Intercept(new PeerCircuitInterceptor(Circuits, Server.Peer)));
 
     // A call under a retry policy, during its back-off: its write has failed, and it has no status yet. A real channel
     // is in that state only if the write wins a race with the first attempt.
     private sealed class BetweenAttempts : Interceptor
     {
         public override AsyncDuplexStreamingCall<TRequest, TResponse> AsyncDuplexStreamingCall<TRequest, TResponse>(
-            ClientInterceptorContext<TRequest, TResponse> context, AsyncDuplexStreamingCallContinuation<TRequest, TResponse> continuation)
+            ClientInterceptorContext<TRequest, TResponse> context,
+            AsyncDuplexStreamingCallContinuation<TRequest, TResponse> continuation)
         {
             var call = continuation(context);
-            return new(new FailingWriter<TRequest>(), call.ResponseStream, call.ResponseHeadersAsync, call.GetStatus, call.GetTrailers, call.Dispose);
+            return new(
+                new FailingWriter<TRequest>(),
+                call.ResponseStream,
+                call.ResponseHeadersAsync,
+                call.GetStatus,
+                call.GetTrailers,
+                call.Dispose);
         }
     }
 
@@ -699,7 +755,8 @@ public sealed class InterceptorTests : HttpTest, IDisposable
     {
         public WriteOptions? WriteOptions { get; set; }
 
-        public Task WriteAsync(T message) => Task.FromException(new RpcException(new(StatusCode.Unavailable, "no connection")));
+        public Task WriteAsync(T message) =>
+            Task.FromException(new RpcException(new(StatusCode.Unavailable, "no connection")));
 
         public Task CompleteAsync() => Task.CompletedTask;
     }

@@ -16,7 +16,9 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace CretoAkka.Grpc.Tests;
 
-/// <summary>Health checks of a listed peer that speaks only HTTP/2, before any request has shown how to call it.</summary>
+/// <summary>
+/// Health checks of a listed peer that speaks only HTTP/2, before any request has shown how to call it.
+/// </summary>
 public sealed class ListedGrpcPeerTests : HttpTest
 {
     [Theory]
@@ -25,10 +27,12 @@ public sealed class ListedGrpcPeerTests : HttpTest
     [InlineData(false, "/status/503", 2)]
     [InlineData(true, "/status/503", 2)]
     [Trait("Category", "Long")]
-    public async Task A_check_reaches_its_path_although_the_client_prefers_HTTP_1(bool hasTls, string path, int failures)
+    public async Task A_check_reaches_its_path_although_the_client_prefers_HTTP_1(
+        bool hasTls, string path, int failures)
     {
         using var certificate = CreateCertificate();
-        await using var peer = await Server.StartAsync(protocols: HttpProtocols.Http2, listen: hasTls ? port => port.UseHttps(certificate) : null);
+        await using var peer = await Server.StartAsync(
+            protocols: HttpProtocols.Http2, listen: hasTls ? port => port.UseHttps(certificate) : null);
         using var handler = List(peer, path, certificate);
 
         await CheckAsync(times: 2);
@@ -42,7 +46,13 @@ public sealed class ListedGrpcPeerTests : HttpTest
     public async Task A_port_that_closes_every_connection_fails_its_checks(string scheme)
     {
         await using var forwarder = await Server.StartAsync(listen: port => port.Run(_ => Task.CompletedTask));
-        using var handler = Handler(new() { HealthCheckPath = "/health", PeerOf = _ => Server.Peer, Peers = { new($"{scheme}://{forwarder.Peer}") } });
+        using var handler = Handler(
+            new()
+            {
+                HealthCheckPath = "/health",
+                PeerOf = _ => Server.Peer,
+                Peers = { new($"{scheme}://{forwarder.Peer}") }
+            });
 
         await CheckAsync(times: 2);
 
@@ -56,7 +66,8 @@ public sealed class ListedGrpcPeerTests : HttpTest
     {
         var services = new ServiceCollection().AddSingleton(System);
         var client = services.AddGrpcClient<Echo.EchoClient>(options => options.Address = Server.Address)
-            .ConfigurePrimaryHttpMessageHandler(() => new SocketsHttpHandler { UseProxy = false, PooledConnectionLifetime = TimeSpan.Zero })
+            .ConfigurePrimaryHttpMessageHandler(
+                () => new SocketsHttpHandler { UseProxy = false, PooledConnectionLifetime = TimeSpan.Zero })
             .AddPeerCircuitHandler(options =>
             {
                 options.HealthCheckPath = "/health";
@@ -112,7 +123,8 @@ public sealed class ListedGrpcPeerTests : HttpTest
     public async Task A_failed_TLS_handshake_is_a_failure_of_a_request_and_of_a_gRPC_call()
     {
         using var certificate = CreateCertificate();
-        await using var peer = await Server.StartAsync(protocols: HttpProtocols.Http1AndHttp2, listen: port => port.UseHttps(certificate));
+        await using var peer =
+            await Server.StartAsync(protocols: HttpProtocols.Http1AndHttp2, listen: port => port.UseHttps(certificate));
         using var client = Client();
         using var sockets = new SocketsHttpHandler { UseProxy = false };
         using var channel = GrpcChannel.ForAddress(peer.Address, new() { HttpHandler = sockets });
@@ -145,7 +157,8 @@ public sealed class ListedGrpcPeerTests : HttpTest
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using var created = new CertificateRequest("CN=peer", key, HashAlgorithmName.SHA256)
             .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(200));
-        return X509CertificateLoader.LoadPkcs12(created.Export(X509ContentType.Pfx), null); // Windows needs a stored key.
+        // Windows needs a stored key.
+        return X509CertificateLoader.LoadPkcs12(created.Export(X509ContentType.Pfx), null);
     }
 
     // The peer has the name of the default server, so that Stats describes it.

@@ -110,7 +110,8 @@ public sealed class FollowTests : IDisposable
 
         Write("node.conf", "creto.circuit-breaker.timeout = 20s");
 
-        Assert.True(SpinWait.SpinUntil(() => node.Circuits.Settings.Default.Circuit.OpenTimeout.TotalSeconds == 20, Patience));
+        Assert.True(
+            SpinWait.SpinUntil(() => node.Circuits.Settings.Default.Circuit.OpenTimeout.TotalSeconds == 20, Patience));
     }
 
     [Fact]

@@ -90,7 +90,9 @@ public sealed class HealthTests
             creto.session.probe-interval = 1ms
             """);
         Fail(node, "node-2");
-        Assert.True(SpinWait.SpinUntil(() => node.Circuits.GetState("node-2") == CircuitState.HalfOpen, TimeSpan.FromSeconds(20)));
+        Assert.True(
+            SpinWait.SpinUntil(
+                () => node.Circuits.GetState("node-2") == CircuitState.HalfOpen, TimeSpan.FromSeconds(20)));
 
         var health = await node.HealthAsync();
 
@@ -107,8 +109,10 @@ public sealed class HealthTests
         await using var node = await StartAsync("");
         node.Circuits.AddPeer("node-2", "akka.tcp://node-2@127.0.0.1:1/user/replica");
 
-        var (own, other) = (Address.Parse("akka.tcp://node-1@127.0.0.1:2"), Address.Parse("akka.tcp://node-2@127.0.0.1:1"));
-        node.System.EventStream.Publish(isByPeer ? new ThisActorSystemQuarantinedEvent(own, other) : new QuarantinedEvent(other, 7));
+        var (own, other) =
+            (Address.Parse("akka.tcp://node-1@127.0.0.1:2"), Address.Parse("akka.tcp://node-2@127.0.0.1:1"));
+        node.System.EventStream.Publish(
+            isByPeer ? new ThisActorSystemQuarantinedEvent(own, other) : new QuarantinedEvent(other, 7));
         Assert.True(SpinWait.SpinUntil(() => node.Circuits.FindPeer("node-2")!.NeedsRestart, TimeSpan.FromSeconds(20)));
         var health = await node.HealthAsync();
 
@@ -128,11 +132,15 @@ public sealed class HealthTests
         using var network = new Testing.VirtualNetwork { Hocon = hocon };
         using var released = new ManualResetEventSlim();
         var (sender, node) = (network.Start("a"), network.Start("b", replica: _ => Props.Empty));
-        Akka.Actor.Dsl.ActExtensions.ActorOf(node.System, actor => actor.ReceiveAny((_, _) => released.Wait()), "blocks");
+        Akka.Actor.Dsl.ActExtensions.ActorOf(
+            node.System, actor => actor.ReceiveAny((_, _) => released.Wait()), "blocks");
         sender.Circuits.AddPeer("b", "akka.tcp://b@b:1/user/blocks");
         HealthCheckResult Health() => Hosting.Health.CircuitHealth.Of(node.Circuits);
 
-        network.PassUntil(() => Health().Status == HealthStatus.Unhealthy, TimeSpan.FromMinutes(1), () => sender.Circuits.Send("b", 1));
+        network.PassUntil(
+            () => Health().Status == HealthStatus.Unhealthy,
+            TimeSpan.FromMinutes(1),
+            () => sender.Circuits.Send("b", 1));
         var description = Health().Description;
         released.Set();
 
@@ -146,7 +154,10 @@ public sealed class HealthTests
     [Trait("Category", "Long")]
     public void A_target_that_does_not_exist_degrades_a_node_while_peers_send_to_it(string senders, string names)
     {
-        using var network = new Testing.VirtualNetwork { Hocon = "creto.quorum { fault-model = crash, members { a = 1, b = 1, c = 1 } }" };
+        using var network = new Testing.VirtualNetwork
+        {
+            Hocon = "creto.quorum { fault-model = crash, members { a = 1, b = 1, c = 1 } }"
+        };
         var (a, node, c) = (network.Start("a"), network.Start("b"), network.Start("c"));
         foreach (var other in new[] { a, c })
         {
@@ -165,7 +176,9 @@ public sealed class HealthTests
         var (early, late) = (After(5), After(10));
         node.System.ActorOf(Props.Empty, "late");
 
-        Assert.Equal((HealthStatus.Healthy, HealthStatus.Degraded, HealthStatus.Healthy), (early.Status, late.Status, After(5).Status));
+        Assert.Equal(
+            (HealthStatus.Healthy, HealthStatus.Degraded, HealthStatus.Healthy),
+            (early.Status, late.Status, After(5).Status));
         Assert.Equal($"No actor at \"/user/late\" for the messages of {names}.", late.Description);
     }
 
@@ -176,7 +189,8 @@ public sealed class HealthTests
 
         var health = Health.CircuitHealth.Of(network.Nodes["node-1"].Circuits);
 
-        Assert.Equal((HealthStatus.Degraded, "No direct link: node-3 via node-2."), (health.Status, health.Description));
+        Assert.Equal(
+            (HealthStatus.Degraded, "No direct link: node-3 via node-2."), (health.Status, health.Description));
         Assert.Equal(3L, health.Data["within-reach"]);
     }
 
@@ -243,7 +257,8 @@ public sealed class HealthTests
 
         var report = await services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
 
-        Assert.Equal("This host has no actor system: AddAkka adds one.", report.Entries["circuit-breakers"].Description);
+        Assert.Equal(
+            "This host has no actor system: AddAkka adds one.", report.Entries["circuit-breakers"].Description);
     }
 
     [Fact]
@@ -255,7 +270,8 @@ public sealed class HealthTests
                 .AddCircuitBreakers("bulk", "bulk", ["bulk"]).AddCircuitBreakers("slow", "slow", ["bulk"]));
         PeerCircuits.Get(node.System, "bulk").ForceOpen("node-2");
 
-        var report = await node.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(r => r.Tags.Contains("bulk"));
+        var report = await node.Services.GetRequiredService<HealthCheckService>()
+            .CheckHealthAsync(r => r.Tags.Contains("bulk"));
 
         Assert.Equal("Cut off: node-2.", report.Entries["bulk"].Description);
         Assert.Equal("The circuits 'slow' of 'node' have not started.", report.Entries["slow"].Description);

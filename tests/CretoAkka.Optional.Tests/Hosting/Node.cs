@@ -48,7 +48,8 @@ internal sealed class Node : IAsyncDisposable
     /// <summary>The result of the host's health check of the circuits.</summary>
     public async Task<HealthReportEntry> HealthAsync()
     {
-        var report = await Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(r => r.Tags.Contains("ready"));
+        var report = await Services.GetRequiredService<HealthCheckService>()
+            .CheckHealthAsync(r => r.Tags.Contains("ready"));
         return report.Entries["circuit-breakers"];
     }
 

@@ -20,7 +20,8 @@ public sealed class OptionsTests
             .Where(setting => setting.Origin.Source == "the options");
 
         Assert.Equal(
-            CretoConfiguration.Reference.Effective().Select(setting => setting.Key), written.Select(setting => setting.Key));
+            CretoConfiguration.Reference.Effective().Select(setting => setting.Key),
+            written.Select(setting => setting.Key));
     }
 
     [Fact]
@@ -51,7 +52,9 @@ public sealed class OptionsTests
         Assert.Equal(9, settings.For("a.b \"c\"").Circuit.FailureThreshold);
         Assert.False(settings.For("a.b \"c\"").Session);
         Assert.True(settings.Session.AcknowledgeProcessed);
-        Assert.Equal((FaultModel.Crash, 2, 3), (settings.Quorum.FaultModel, settings.Quorum.MaxOpen, settings.Quorum.Members["node 1"]));
+        Assert.Equal(
+            (FaultModel.Crash, 2, 3),
+            (settings.Quorum.FaultModel, settings.Quorum.MaxOpen, settings.Quorum.Members["node 1"]));
         Assert.Equal(["http://a:1", "http://b:2"], settings.Dashboard.Nodes.AsEnumerable());
     }
 
@@ -60,9 +63,11 @@ public sealed class OptionsTests
     {
         var options = new CretoOptions();
         options.CircuitBreaker.Peers["quiet"] = new PeerOptions();
-        var below = CretoConfiguration.Reference.WithText("creto.circuit-breaker.peers { quiet { timeout = 7s } }", "below");
+        var below =
+            CretoConfiguration.Reference.WithText("creto.circuit-breaker.peers { quiet { timeout = 7s } }", "below");
 
-        Assert.Contains("quiet", OptionsLayer.Over(CretoConfiguration.Reference, "creto", options).ToSettings().Peers.Keys);
+        Assert.Contains(
+            "quiet", OptionsLayer.Over(CretoConfiguration.Reference, "creto", options).ToSettings().Peers.Keys);
         Assert.Equal(
             TimeSpan.FromSeconds(7),
             OptionsLayer.Over(below, "creto", options).ToSettings().Peers["quiet"].Circuit.OpenTimeout);
@@ -78,7 +83,9 @@ public sealed class OptionsTests
 
         var problem = Assert.Single(OptionsLayer.Over(CretoConfiguration.Reference, "creto", options).Check());
 
-        Assert.Equal($"the options: creto.circuit-breaker.backoff.factor is {shown}; expected a number from 1 to 100.", problem.Sentence);
+        Assert.Equal(
+            $"the options: creto.circuit-breaker.backoff.factor is {shown}; expected a number from 1 to 100.",
+            problem.Sentence);
     }
 
     [Fact]

@@ -75,7 +75,7 @@ public sealed class SectionTests
             [
                 "configuration Creto:CircuitBreaker:Timeot: creto.circuit-breaker.timeot is 30s; expected a known key (did you mean creto.circuit-breaker.timeout?).",
                 "configuration Creto:CircuitBreaker:Timeout: creto.circuit-breaker.timeout is 30; "
-                    + "expected a duration with its unit (ms, s, m, h or d) from 1ms to 1d (did you mean 30s or 30ms?).",
+                + "expected a duration with its unit (ms, s, m, h or d) from 1ms to 1d (did you mean 30s or 30ms?).",
             ],
             problems.Select(problem => problem.Sentence));
     }

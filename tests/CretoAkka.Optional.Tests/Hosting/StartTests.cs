@@ -84,7 +84,8 @@ public sealed class StartTests
     [Fact]
     public async Task The_circuits_can_be_injected()
     {
-        await using var node = await Node.StartAsync((b, _) => b.WithCircuitBreakers(), services: s => s.AddPeerCircuits());
+        await using var node =
+            await Node.StartAsync((b, _) => b.WithCircuitBreakers(), services: s => s.AddPeerCircuits());
 
         Assert.Same(node.Circuits, node.Services.GetRequiredService<PeerCircuits>());
     }
@@ -94,7 +95,9 @@ public sealed class StartTests
     {
         await using var node = await Node.StartAsync(
             (b, _) => b.WithCircuitBreakers("bulk"),
-            services: s => s.AddSingleton(p => PeerCircuits.Get(p.GetRequiredService<Akka.Actor.ActorSystem>(), "bulk")).AddPeerCircuits());
+            services: s => s
+                .AddSingleton(p => PeerCircuits.Get(p.GetRequiredService<Akka.Actor.ActorSystem>(), "bulk"))
+                .AddPeerCircuits());
 
         Assert.Equal("bulk", node.Services.GetRequiredService<PeerCircuits>().Instance);
     }

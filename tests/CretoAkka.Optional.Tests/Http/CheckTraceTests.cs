@@ -22,7 +22,9 @@ public sealed class CheckTraceTests : HttpTest
         await client.GetAsync("/status/204");
 
         Assert.Equal(3, Server.Count("/health"));
-        Assert.Equal(["/status/200", "/status/204"], exporter.Urls.Where(Server.Address.IsBaseOf).Select(url => url.AbsolutePath));
+        Assert.Equal(
+            ["/status/200", "/status/204"],
+            exporter.Urls.Where(Server.Address.IsBaseOf).Select(url => url.AbsolutePath));
     }
 
     private sealed class UrlExporter : BaseExporter<Activity>

@@ -31,7 +31,10 @@ public sealed class HandlerTests : HttpTest
     public async Task The_failure_of_a_host_to_which_a_copy_of_the_request_went_is_not_the_peers()
     {
         var copies = new FuncHandler((_, _) => Task.FromResult(
-            new HttpResponseMessage(HttpStatusCode.BadGateway) { RequestMessage = new(HttpMethod.Get, "http://127.0.0.1:1") }));
+            new HttpResponseMessage(HttpStatusCode.BadGateway)
+            {
+                RequestMessage = new(HttpMethod.Get, "http://127.0.0.1:1")
+            }));
         using var client = new HttpClient(new PeerCircuitHandler(Circuits) { InnerHandler = copies });
 
         await client.GetAsync(Server.Address);
@@ -45,7 +48,8 @@ public sealed class HandlerTests : HttpTest
         var ends = new FuncHandler((_, _) =>
         {
             Pass(1.5);
-            throw new HttpRequestException(HttpRequestError.HttpProtocolError, "ended", new HttpProtocolException(0x0, "ended", null));
+            throw new HttpRequestException(
+                HttpRequestError.HttpProtocolError, "ended", new HttpProtocolException(0x0, "ended", null));
         });
         using var client = new HttpClient(new PeerCircuitHandler(Circuits) { InnerHandler = ends });
 
@@ -66,7 +70,8 @@ public sealed class HandlerTests : HttpTest
         var rejects = new FuncHandler((_, _) =>
         {
             Pass(seconds);
-            throw new HttpRequestException(HttpRequestError.HttpProtocolError, "rejected", new HttpProtocolException(code, "rejected", null));
+            throw new HttpRequestException(
+                HttpRequestError.HttpProtocolError, "rejected", new HttpProtocolException(code, "rejected", null));
         });
         using var client = new HttpClient(new PeerCircuitHandler(Circuits) { InnerHandler = rejects });
 
@@ -164,7 +169,8 @@ public sealed class HandlerTests : HttpTest
     [Theory]
     [InlineData(false, typeof(TaskCanceledException))]
     [InlineData(true, typeof(TimeoutException))]
-    public async Task An_upload_that_a_hung_peer_does_not_take_is_a_failure_when_another_handler_ends_it_late(bool wrapsAsPollyDoes, Type thrown)
+    public async Task An_upload_that_a_hung_peer_does_not_take_is_a_failure_when_another_handler_ends_it_late(
+        bool wrapsAsPollyDoes, Type thrown)
     {
         using var timeout = new CancellationTokenSource();
         using var sockets = new HttpMessageInvoker(new SocketsHttpHandler { UseProxy = false });
@@ -182,7 +188,8 @@ public sealed class HandlerTests : HttpTest
         using var client = new HttpClient(new PeerCircuitHandler(Circuits) { InnerHandler = other });
         using var peer = new TcpListener(IPAddress.Loopback, 0);
         peer.Start();
-        var upload = client.PostAsync($"http://{peer.LocalEndpoint}/upload", new ByteArrayContent(new byte[25_000_000]));
+        var upload =
+            client.PostAsync($"http://{peer.LocalEndpoint}/upload", new ByteArrayContent(new byte[25_000_000]));
         using var connection = await peer.AcceptTcpClientAsync();
         await connection.GetStream().ReadExactlyAsync(new byte[10_000]);
         Pass(1);
@@ -200,7 +207,8 @@ public sealed class HandlerTests : HttpTest
         var body = new Pipe();
         Server.Hangs = true;
         await body.Writer.WriteAsync(new byte[50_000]);
-        var upload = client.PostAsync("/upload", new StreamContent(body.Reader.AsStream()) { Headers = { ContentLength = 200_000 } });
+        var upload = client.PostAsync(
+            "/upload", new StreamContent(body.Reader.AsStream()) { Headers = { ContentLength = 200_000 } });
         await Server.ReceivesAsync("/upload");
         Pass(1);
 
@@ -215,11 +223,13 @@ public sealed class HandlerTests : HttpTest
     [InlineData(403, 0)]
     public async Task A_tunnel_that_a_proxy_does_not_open_is_a_failure_if_the_status_is_5xx(int status, int failures)
     {
-        await using var proxy = await Server.StartAsync(app => app.Run(context => Results.StatusCode(status).ExecuteAsync(context)));
+        await using var proxy =
+            await Server.StartAsync(app => app.Run(context => Results.StatusCode(status).ExecuteAsync(context)));
         var sockets = new SocketsHttpHandler { Proxy = new WebProxy(proxy.Address) };
         using var client = new HttpClient(new PeerCircuitHandler(Circuits) { InnerHandler = sockets });
 
-        var error = await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync($"https://{Server.Peer.Value}/"));
+        var error =
+            await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync($"https://{Server.Peer.Value}/"));
 
         Assert.Equal((HttpRequestError.ProxyTunnelError, failures), (error.HttpRequestError, Stats.Failures));
     }
@@ -228,7 +238,8 @@ public sealed class HandlerTests : HttpTest
     public async Task A_failure_after_a_redirect_to_the_https_port_of_the_same_host_counts()
     {
         using var dead = new DeadPort();
-        await using var peer = await Server.StartAsync(app => app.MapGet("/", () => Results.Redirect($"https://{dead.Address.Authority}/")));
+        await using var peer = await Server.StartAsync(
+            app => app.MapGet("/", () => Results.Redirect($"https://{dead.Address.Authority}/")));
         using var client = Client();
 
         await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync(peer.Address));
@@ -239,7 +250,8 @@ public sealed class HandlerTests : HttpTest
     [Fact]
     public async Task The_retry_of_a_request_that_was_redirected_does_not_count_for_the_named_peer()
     {
-        await using var follower = await Server.StartAsync(app => app.MapGet("/", () => Results.Redirect($"{Server.At("/status/503")}")));
+        await using var follower =
+            await Server.StartAsync(app => app.MapGet("/", () => Results.Redirect($"{Server.At("/status/503")}")));
         var retry = new FuncHandler(async (_, send) =>
         {
             (await send()).Dispose();
@@ -264,8 +276,11 @@ public sealed class HandlerTests : HttpTest
         });
         var attempts = 0;
         await using var old = await Server.StartAsync(
-            app => app.MapGet("/", () => attempts++ == 0 ? Results.StatusCode(503) : Results.Redirect($"{Server.At("/status/503")}")));
-        await using var follower = await Server.StartAsync(app => app.MapGet("/", () => Results.Redirect($"{old.Address}")));
+            app => app.MapGet(
+                "/",
+                () => attempts++ == 0 ? Results.StatusCode(503) : Results.Redirect($"{Server.At("/status/503")}")));
+        await using var follower =
+            await Server.StartAsync(app => app.MapGet("/", () => Results.Redirect($"{old.Address}")));
         retry.InnerHandler = Handler(new() { PeerOf = _ => "follower" });
         using var client = new HttpClient(retry);
 
@@ -277,9 +292,14 @@ public sealed class HandlerTests : HttpTest
     [Fact]
     public async Task Long_polls_do_not_keep_other_requests_from_closing_the_circuit()
     {
-        await using var peer = await Server.StartAsync(app => app.MapGet("/poll", (CancellationToken aborted) => new TaskCompletionSource().Task.WaitAsync(aborted)));
+        await using var peer = await Server.StartAsync(app => app.MapGet(
+            "/poll", (CancellationToken aborted) => new TaskCompletionSource().Task.WaitAsync(aborted)));
         Virtual.Bring(peer.Peer, CircuitState.HalfOpen);
-        using var client = Client(new() { TimeoutOf = request => request.RequestUri!.AbsolutePath == "/poll" ? Timeout.InfiniteTimeSpan : null });
+        using var client = Client(
+            new()
+            {
+                TimeoutOf = request => request.RequestUri!.AbsolutePath == "/poll" ? Timeout.InfiniteTimeSpan : null
+            });
         var polls = Enumerable.Range(0, 4).Select(_ => client.GetAsync(peer.At("/poll"))).ToList();
 
         for (var i = 0; i < 3; i++)
@@ -295,7 +315,8 @@ public sealed class HandlerTests : HttpTest
         Server.Hangs = true;
         Virtual.Bring(Server.Peer, CircuitState.HalfOpen);
         using var client = Client(new() { TimeoutOf = _ => TimeSpan.FromSeconds(30) });
-        int Admitted() => Enumerable.Range(0, 10).Select(_ => client.GetAsync("/health")).Count(request => !request.IsCompleted);
+        int Admitted() =>
+            Enumerable.Range(0, 10).Select(_ => client.GetAsync("/health")).Count(request => !request.IsCompleted);
 
         var (first, second) = (Admitted(), Admitted());
         Pass(2);

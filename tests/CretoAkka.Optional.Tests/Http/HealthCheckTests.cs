@@ -74,7 +74,8 @@ public sealed class HealthCheckTests : HttpTest
     [Theory]
     [InlineData("/status/503", "status 503")]
     [InlineData("/abort", "HttpRequestException")]
-    public async Task The_warning_about_a_circuit_that_checks_have_opened_says_why_the_last_one_failed(string path, string why)
+    public async Task The_warning_about_a_circuit_that_checks_have_opened_says_why_the_last_one_failed(
+        string path, string why)
     {
         using var client = Client(new() { HealthCheckPath = path, Peers = { Server.Address } });
 
@@ -108,8 +109,13 @@ public sealed class HealthCheckTests : HttpTest
     public async Task A_check_fails_if_the_peer_has_no_stream_for_it()
     {
         var peer = new FuncHandler((_, _) =>
-            throw new HttpRequestException(HttpRequestError.HttpProtocolError, "calm", new HttpProtocolException(0xb, "calm", null)));
-        using var handler = new PeerCircuitHandler(Circuits, new() { HealthCheckPath = "/health", Peers = { Server.Address } }) { InnerHandler = peer };
+            throw new HttpRequestException(
+                HttpRequestError.HttpProtocolError, "calm", new HttpProtocolException(0xb, "calm", null)));
+        using var handler =
+            new PeerCircuitHandler(Circuits, new() { HealthCheckPath = "/health", Peers = { Server.Address } })
+            {
+                InnerHandler = peer
+            };
 
         await CheckAsync(times: 2);
 
@@ -136,15 +142,21 @@ public sealed class HealthCheckTests : HttpTest
     public async Task A_check_that_cannot_work_counts_for_nothing_and_causes_one_warning(string thrower)
     {
         var services = new ServiceCollection().AddSingleton(System);
-        var sockets = new SocketsHttpHandler { UseProxy = false, ConnectCallback = thrower == "connect callback" ? (_, _) => throw Broken() : null };
+        var sockets = new SocketsHttpHandler
+        {
+            UseProxy = false,
+            ConnectCallback = thrower == "connect callback" ? (_, _) => throw Broken() : null
+        };
         services.AddHttpClient("peers").ConfigurePrimaryHttpMessageHandler(() => sockets)
-            .AddHttpMessageHandler(() => new FuncHandler((_, send) => thrower == "outer handler" ? throw Broken() : send()))
+            .AddHttpMessageHandler(
+                () => new FuncHandler((_, send) => thrower == "outer handler" ? throw Broken() : send()))
             .AddPeerCircuitHandler(options =>
             {
                 ListServer(options);
                 options.IsFailure = _ => throw Broken();
             })
-            .AddHttpMessageHandler(() => new FuncHandler((_, send) => thrower == "inner handler" ? throw Broken() : send()))
+            .AddHttpMessageHandler(
+                () => new FuncHandler((_, send) => thrower == "inner handler" ? throw Broken() : send()))
             .AddHttpMessageHandler(() => new FuncHandler((_, send) =>
                 thrower == "cancelling handler" ? throw new OperationCanceledException(Broken().Message) : send()));
         await using var provider = services.BuildServiceProvider();
@@ -162,11 +174,17 @@ public sealed class HealthCheckTests : HttpTest
     public async Task Calls_close_a_circuit_that_checks_have_opened_once_the_checks_say_nothing_any_more(int timeout)
     {
         var isBroken = false;
-        var inner = new FuncHandler((request, send) => Volatile.Read(ref isBroken) && request.RequestUri!.AbsolutePath != "/health" ? throw Broken() : send())
+        var inner = new FuncHandler((request, send) =>
+            Volatile.Read(ref isBroken) && request.RequestUri!.AbsolutePath != "/health" ? throw Broken() : send())
         {
             InnerHandler = new SocketsHttpHandler { UseProxy = false },
         };
-        var options = new PeerCircuitHandlerOptions { HealthCheckPath = "/status/503", Peers = { Server.Address }, TimeoutOf = _ => TimeSpan.FromSeconds(timeout) };
+        var options = new PeerCircuitHandlerOptions
+        {
+            HealthCheckPath = "/status/503",
+            Peers = { Server.Address },
+            TimeoutOf = _ => TimeSpan.FromSeconds(timeout)
+        };
         using var client = new HttpClient(new PeerCircuitHandler(Circuits, options) { InnerHandler = inner });
         await CheckAsync(times: 2);
 
@@ -190,7 +208,8 @@ public sealed class HealthCheckTests : HttpTest
             return response;
         });
         await using var services = Services(
-            options => ListServer(options, "/abort"), more => more.AddHttpClient("peers").AddHttpMessageHandler(() => outer));
+            options => ListServer(options, "/abort"),
+            more => more.AddHttpClient("peers").AddHttpMessageHandler(() => outer));
         services.GetRequiredService<IHttpClientFactory>().CreateClient("peers");
 
         await CheckAsync(times: 2);
@@ -206,7 +225,10 @@ public sealed class HealthCheckTests : HttpTest
     {
         await using var leader = await Server.StartAsync();
         using var client = Client(new() { HealthCheckPath = "/health" });
-        using var request = new HttpRequestMessage(HttpMethod.Get, $"/redirect?to={leader.At("/status/200")}") { Headers = { Host = "node-2.test" } };
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"/redirect?to={leader.At("/status/200")}")
+        {
+            Headers = { Host = "node-2.test" }
+        };
         using var response = isSynchronous ? client.Send(request) : await client.SendAsync(request);
 
         await CheckAsync();
@@ -218,11 +240,14 @@ public sealed class HealthCheckTests : HttpTest
     public async Task With_the_handler_in_the_defaults_a_check_uses_the_client_that_called_the_peer()
     {
         var services = new ServiceCollection().AddSingleton(System);
-        services.ConfigureHttpClientDefaults(all => all.AddPeerCircuitHandler(options => options.HealthCheckPath = "/health"));
+        services.ConfigureHttpClientDefaults(
+            all => all.AddPeerCircuitHandler(options => options.HealthCheckPath = "/health"));
         services.AddHttpClient("peers", client => client.DefaultRequestHeaders.Add("Key", "secret"))
             .ConfigurePrimaryHttpMessageHandler(() => new SocketsHttpHandler { UseProxy = false });
         await using var provider = services.BuildServiceProvider();
-        await provider.GetRequiredService<IHttpClientFactory>().CreateClient("peers").GetAsync(Server.At("/status/200"));
+        await provider.GetRequiredService<IHttpClientFactory>()
+            .CreateClient("peers")
+            .GetAsync(Server.At("/status/200"));
         _headers.Clear();
 
         await CheckAsync();
@@ -241,8 +266,11 @@ public sealed class HealthCheckTests : HttpTest
             return send();
         });
         await using var services = Services(
-            options => options.HealthCheckPath = "/health", more => more.AddHttpClient("peers").AddHttpMessageHandler(() => balancer));
-        await services.GetRequiredService<IHttpClientFactory>().CreateClient("peers").GetAsync(Server.At("/status/200"));
+            options => options.HealthCheckPath = "/health",
+            more => more.AddHttpClient("peers").AddHttpMessageHandler(() => balancer));
+        await services.GetRequiredService<IHttpClientFactory>()
+            .CreateClient("peers")
+            .GetAsync(Server.At("/status/200"));
 
         await CheckAsync();
 
@@ -275,7 +303,8 @@ public sealed class HealthCheckTests : HttpTest
     [Theory]
     [InlineData(true, 1)]
     [InlineData(false, 0)]
-    public async Task A_check_that_times_out_after_a_401_fails_only_if_it_waits_for_the_peer(bool isRepeated, int failures)
+    public async Task A_check_that_times_out_after_a_401_fails_only_if_it_waits_for_the_peer(
+        bool isRepeated, int failures)
     {
         var (challenged, renewed) = (new TaskCompletionSource(), new TaskCompletionSource());
         var renew = new FuncHandler(async (_, send) =>
@@ -287,7 +316,8 @@ public sealed class HealthCheckTests : HttpTest
             return await send();
         });
         await using var services = Services(
-            options => ListServer(options, "/status/401"), more => more.AddHttpClient("peers").AddHttpMessageHandler(() => renew));
+            options => ListServer(options, "/status/401"),
+            more => more.AddHttpClient("peers").AddHttpMessageHandler(() => renew));
         services.GetRequiredService<IHttpClientFactory>().CreateClient("peers");
         Pass(0.25);
         await challenged.Task;
@@ -302,7 +332,9 @@ public sealed class HealthCheckTests : HttpTest
     [Fact]
     public async Task The_timeout_of_the_client_does_not_limit_a_check()
     {
-        await using var services = Services(options => ListServer(options), more => more.AddHttpClient("peers", client => client.Timeout = TimeSpan.FromTicks(1)));
+        await using var services = Services(
+            options => ListServer(options),
+            more => more.AddHttpClient("peers", client => client.Timeout = TimeSpan.FromTicks(1)));
         services.GetRequiredService<IHttpClientFactory>().CreateClient("peers");
 
         await CheckAsync();
@@ -314,7 +346,8 @@ public sealed class HealthCheckTests : HttpTest
     public async Task A_check_that_is_redirected_to_a_dead_host_counts_for_nothing()
     {
         using var dead = new DeadPort();
-        using var client = Client(new() { HealthCheckPath = $"/redirect?to={dead.Address}", Peers = { Server.Address } });
+        using var client =
+            Client(new() { HealthCheckPath = $"/redirect?to={dead.Address}", Peers = { Server.Address } });
 
         await CheckAsync();
 
@@ -354,11 +387,13 @@ public sealed class HealthCheckTests : HttpTest
     [InlineData("/abort", CircuitState.Closed)]
     [InlineData("/status/503", CircuitState.Open)]
     [InlineData("/refused", CircuitState.Open)]
-    public async Task A_first_request_silences_checks_without_an_answer_but_not_a_503_or_a_refused_connection(string path, CircuitState state)
+    public async Task A_first_request_silences_checks_without_an_answer_but_not_a_503_or_a_refused_connection(
+        string path, CircuitState state)
     {
         await using var peer = await StartServerAsync();
         using var client = Client(new() { HealthCheckPath = path, PeerOf = _ => Server.Peer });
-        using var response = client.Send(new(HttpMethod.Get, peer.At("/health")) { Headers = { ConnectionClose = true } });
+        using var response =
+            client.Send(new(HttpMethod.Get, peer.At("/health")) { Headers = { ConnectionClose = true } });
         if (path == "/refused")
             await peer.DisposeAsync();
 
@@ -387,7 +422,8 @@ public sealed class HealthCheckTests : HttpTest
     public async Task The_factory_logs_requests_but_no_checks()
     {
         using var log = new Lines();
-        await using var services = Services(options => ListServer(options), more => more.AddLogging(all => all.AddProvider(log)));
+        await using var services =
+            Services(options => ListServer(options), more => more.AddLogging(all => all.AddProvider(log)));
         var client = services.GetRequiredService<IHttpClientFactory>().CreateClient("peers");
 
         await CheckAsync();
@@ -400,7 +436,9 @@ public sealed class HealthCheckTests : HttpTest
     [Fact]
     public async Task A_listed_peer_that_was_removed_stays_removed_when_the_factory_builds_another_handler()
     {
-        var services = new ServiceCollection().AddSingleton(System).ConfigureHttpClientDefaults(all => all.AddPeerCircuitHandler(o => ListServer(o)));
+        var services = new ServiceCollection()
+            .AddSingleton(System)
+            .ConfigureHttpClientDefaults(all => all.AddPeerCircuitHandler(o => ListServer(o)));
         await using var provider = services.BuildServiceProvider();
         provider.GetRequiredService<IHttpClientFactory>().CreateClient("first");
         Assert.True(Circuits.RemovePeer(Server.Peer));
@@ -455,7 +493,12 @@ public sealed class HealthCheckTests : HttpTest
         public IDisposable? BeginScope<TState>(TState state)
             where TState : notnull => null;
 
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+        public void Log<TState>(
+            LogLevel logLevel,
+            EventId eventId,
+            TState state,
+            Exception? exception,
+            Func<TState, Exception?, string> formatter) =>
             All.Enqueue(formatter(state, exception));
 
         public void Dispose() => All.Clear();

@@ -8,31 +8,41 @@ using Microsoft.Extensions.Http.Resilience;
 
 namespace CretoAkka.Http.Tests;
 
-/// <summary>Sends each kind of request to a healthy peer with and without the handler, and compares the results.</summary>
+/// <summary>
+/// Sends each kind of request to a healthy peer with and without the handler, and compares the results.
+/// </summary>
 [Trait("Category", "Long")]
 public sealed class HealthyPeerTests : HttpTest, IDisposable
 {
     // Each kind of request, with its outcome without the handler.
-    private static readonly Dictionary<string, (string Ends, Func<HealthyPeerTests, HttpClient, Task<string>> Send)> Kinds = new()
+    private static readonly Dictionary<string, (string Ends, Func<HealthyPeerTests, HttpClient, Task<string>> Send)>
+        Kinds = new()
     {
         ["fast"] = ("200", (_, client) => PostAsync(client, "/ok")),
         ["not found"] = ("404", (_, client) => PostAsync(client, "/missing")),
-        ["synchronous"] = ("200", (_, client) => ResultAsync(() => Task.FromResult(client.Send(new(HttpMethod.Post, "/ok"))))),
+        ["synchronous"] =
+            ("200", (_, client) => ResultAsync(() => Task.FromResult(client.Send(new(HttpMethod.Post, "/ok"))))),
         ["slow"] = ("200", (test, client) => test.HoldAsync(client, "/hold", 0.6)),
         ["slow, of a seventeenth kind"] = ("200", (test, client) => test.SeventeenthKindAsync(client)),
-        ["burst through four connections"] = ("200", (test, client) => test.HoldAsync(client, "/hold", 0.6, requests: 40)),
+        ["burst through four connections"] =
+            ("200", (test, client) => test.HoldAsync(client, "/hold", 0.6, requests: 40)),
         ["slow body"] = ("200 streamed", (test, client) => test.StreamAsync(client)),
         ["cancelled early"] = ("cancelled", (test, client) => test.HoldAsync(client, "/hold", 0.5, cancels: true)),
         ["cancelled poll"] = ("cancelled", (test, client) => test.HoldAsync(client, "/hold?poll", 5, cancels: true)),
         ["body that is no JSON"] = ("ArgumentException", (_, client) => PostAsync(client, "/ok", NotANumber())),
-        ["body that cannot be read"] = ("HttpRequestException", (_, client) => PostAsync(client, "/ok", new UnreadableContent())),
-        ["redirect to a dead host"] = ("HttpRequestException", (test, client) => PostAsync(client, $"/redirect?to={test._dead.Address}")),
-        ["redirect to a failing host"] = ("503", (test, client) => PostAsync(client, $"/redirect?to={test._leader.At("/fail")}")),
+        ["body that cannot be read"] =
+            ("HttpRequestException", (_, client) => PostAsync(client, "/ok", new UnreadableContent())),
+        ["redirect to a dead host"] =
+            ("HttpRequestException", (test, client) => PostAsync(client, $"/redirect?to={test._dead.Address}")),
+        ["redirect to a failing host"] =
+            ("503", (test, client) => PostAsync(client, $"/redirect?to={test._leader.At("/fail")}")),
         ["redirect to a hung host"] =
-            ("cancelled", (test, client) => test.HoldAsync(client, $"/redirect?to={test._leader.At("/hold")}", 1.5, cancels: true)),
+            ("cancelled", (test, client) =>
+                test.HoldAsync(client, $"/redirect?to={test._leader.At("/hold")}", 1.5, cancels: true)),
         ["another handler throws"] = ("InvalidOperationException", (_, client) => PostAsync(client, "/ok?throw")),
         ["another handler misses a file"] = ("FileNotFoundException", (_, client) => PostAsync(client, "/ok?file")),
-        ["another handler cannot get a token"] = ("HttpRequestException", (_, client) => PostAsync(client, "/ok?token")),
+        ["another handler cannot get a token"] =
+            ("HttpRequestException", (_, client) => PostAsync(client, "/ok?token")),
         ["beyond the limit of peers"] = ("200", (test, client) => test.BeyondLimitAsync(client)),
     };
 
@@ -81,7 +91,8 @@ public sealed class HealthyPeerTests : HttpTest, IDisposable
 
     private static SocketsHttpHandler Sockets() => new() { UseProxy = false, MaxConnectionsPerServer = 4 };
 
-    private static Task<string> PostAsync(HttpClient client, string path, HttpContent? body = null, CancellationToken token = default) =>
+    private static Task<string> PostAsync(
+        HttpClient client, string path, HttpContent? body = null, CancellationToken token = default) =>
         ResultAsync(() => client.PostAsync(path, body, token));
 
     private static async Task<string> ResultAsync(Func<Task<HttpResponseMessage>> send)
@@ -119,7 +130,8 @@ public sealed class HealthyPeerTests : HttpTest, IDisposable
 
     private DelegatingHandler ByHand(bool hasHandler)
     {
-        var (options, other) = (new PeerCircuitHandlerOptions(), new OtherHandler(_dead.Address) { InnerHandler = Sockets() });
+        var (options, other) =
+            (new PeerCircuitHandlerOptions(), new OtherHandler(_dead.Address) { InnerHandler = Sockets() });
         Configure(options);
         return hasHandler ? new PeerCircuitHandler(Circuits, options) { InnerHandler = other } : other;
     }
@@ -162,12 +174,15 @@ public sealed class HealthyPeerTests : HttpTest, IDisposable
         Pass(0.2);
     }
 
-    private async Task<string> HoldAsync(HttpClient client, string path, double seconds, int requests = 1, bool cancels = false)
+    private async Task<string> HoldAsync(
+        HttpClient client, string path, double seconds, int requests = 1, bool cancels = false)
     {
         using var caller = new CancellationTokenSource();
         (_release, _held) = (new(), 0);
-        var results = Task.WhenAll(Enumerable.Range(0, requests).Select(_ => PostAsync(client, path, token: caller.Token)));
-        await Await.ThatAsync(() => Volatile.Read(ref _held) >= Math.Min(requests, 4) || results.IsCompleted, "the requests are held");
+        var results =
+            Task.WhenAll(Enumerable.Range(0, requests).Select(_ => PostAsync(client, path, token: caller.Token)));
+        await Await.ThatAsync(
+            () => Volatile.Read(ref _held) >= Math.Min(requests, 4) || results.IsCompleted, "the requests are held");
         Pass(seconds);
         if (cancels)
             await caller.CancelAsync();
@@ -187,7 +202,8 @@ public sealed class HealthyPeerTests : HttpTest, IDisposable
     private Task<string> StreamAsync(HttpClient client) => ResultAsync(async () =>
     {
         _release = new();
-        var response = await client.SendAsync(new(HttpMethod.Post, "/stream"), HttpCompletionOption.ResponseHeadersRead);
+        var response =
+            await client.SendAsync(new(HttpMethod.Post, "/stream"), HttpCompletionOption.ResponseHeadersRead);
         Pass(5);
         _release.SetResult();
         return response;
@@ -202,7 +218,8 @@ public sealed class HealthyPeerTests : HttpTest, IDisposable
     // A handler of the application that fails if the query asks for it.
     private sealed class OtherHandler(Uri tokenServer) : DelegatingHandler
     {
-        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        protected override async Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken)
         {
             switch (request.RequestUri!.Query)
             {

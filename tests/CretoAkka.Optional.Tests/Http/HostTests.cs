@@ -13,7 +13,9 @@ public sealed class HostTests : HttpTest
     {
         await using var services = Services(_ => { });
 
-        await services.GetRequiredService<IHttpClientFactory>().CreateClient("peers").GetAsync(Server.At("/status/503"));
+        await services.GetRequiredService<IHttpClientFactory>()
+            .CreateClient("peers")
+            .GetAsync(Server.At("/status/503"));
 
         Assert.Equal(1, Stats.Failures);
     }
@@ -33,11 +35,15 @@ public sealed class HostTests : HttpTest
     [Theory]
     [InlineData(false, 0)]
     [InlineData(true, 1)]
-    public async Task A_dead_host_that_a_later_handler_calls_counts_only_if_it_stands_for_the_peer(bool isPeer, int failures)
+    public async Task A_dead_host_that_a_later_handler_calls_counts_only_if_it_stands_for_the_peer(
+        bool isPeer, int failures)
     {
         using var dead = new DeadPort();
-        var services = new ServiceCollection().AddSingleton(System).ConfigureHttpClientDefaults(all => all.AddPeerCircuitHandler());
-        services.AddHttpClient("peers").ConfigurePrimaryHttpMessageHandler(() => new SocketsHttpHandler { UseProxy = false })
+        var services = new ServiceCollection()
+            .AddSingleton(System)
+            .ConfigureHttpClientDefaults(all => all.AddPeerCircuitHandler());
+        services.AddHttpClient("peers")
+            .ConfigurePrimaryHttpMessageHandler(() => new SocketsHttpHandler { UseProxy = false })
             .AddHttpMessageHandler(() => new CallsElsewhere(dead.Address, isPeer));
         await using var provider = services.BuildServiceProvider();
         var client = provider.GetRequiredService<IHttpClientFactory>().CreateClient("peers");
@@ -64,7 +70,10 @@ public sealed class HostTests : HttpTest
         Assert.Equal("answer", await running);
         Assert.Equal("answer", await client.GetStringAsync(slow.Address));
         Assert.Equal(
-            "answer", await services.GetRequiredService<IHttpClientFactory>().CreateClient("peers").GetStringAsync(slow.Address));
+            "answer",
+            await services.GetRequiredService<IHttpClientFactory>()
+                .CreateClient("peers")
+                .GetStringAsync(slow.Address));
     }
 
     [Fact]
@@ -124,7 +133,8 @@ public sealed class HostTests : HttpTest
     {
         await using var receiver = await Server.StartAsync(app => app.UsePeerHints(), s => s.AddSingleton(Circuits));
         using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
-        client.DefaultRequestHeaders.TryAddWithoutValidation("Creto-Peer", string.Concat(Enumerable.Repeat(name, times)));
+        client.DefaultRequestHeaders.TryAddWithoutValidation(
+            "Creto-Peer", string.Concat(Enumerable.Repeat(name, times)));
 
         Assert.True((await client.GetAsync(receiver.At("/health"))).IsSuccessStatusCode);
 
@@ -155,7 +165,8 @@ public sealed class HostTests : HttpTest
         Assert.Contains("Register an ActorSystem", error.Message, StringComparison.Ordinal);
     }
 
-    private bool HasTerminated => Circuits.ExecuteAsync("b", _ => ValueTask.FromResult(0)).AsTask().IsCompletedSuccessfully is false;
+    private bool HasTerminated =>
+        Circuits.ExecuteAsync("b", _ => ValueTask.FromResult(0)).AsTask().IsCompletedSuccessfully is false;
 
     private sealed class SlowToStop(ManualResetEventSlim release) : ReceiveActor
     {
@@ -165,7 +176,8 @@ public sealed class HostTests : HttpTest
     // Asks a token server, or resolves the peer's address as Microsoft's service discovery does.
     private sealed class CallsElsewhere(Uri address, bool isPeer) : DelegatingHandler
     {
-        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        protected override async Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken)
         {
             using var own = new HttpRequestMessage();
             var (sent, original) = (isPeer ? request : own, request.RequestUri);

@@ -40,7 +40,8 @@ public abstract class HttpTest : IAsyncLifetime
 
     protected long Outcomes => Stats.Successes + Stats.Failures + Stats.Neutral;
 
-    protected IEnumerable<string> Warnings => _warnings.Messages.OfType<Warning>().Select(warning => $"{warning.Message}");
+    protected IEnumerable<string> Warnings =>
+        _warnings.Messages.OfType<Warning>().Select(warning => $"{warning.Message}");
 
     private protected Server Server { get; private set; } = null!;
 
@@ -74,7 +75,8 @@ public abstract class HttpTest : IAsyncLifetime
         new(Handler(options)) { BaseAddress = Server.Address };
 
     /// <summary>Returns the services of a host whose client "peers" has the handler.</summary>
-    protected ServiceProvider Services(Action<PeerCircuitHandlerOptions> configure, Action<IServiceCollection>? more = null)
+    protected ServiceProvider Services(
+        Action<PeerCircuitHandlerOptions> configure, Action<IServiceCollection>? more = null)
     {
         var services = new ServiceCollection().AddSingleton(System);
         more?.Invoke(services);

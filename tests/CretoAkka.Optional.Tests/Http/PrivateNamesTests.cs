@@ -8,7 +8,8 @@ namespace CretoAkka.Http.Tests;
 /// <summary>Fails when .NET or gRPC changes a private name that the library uses to attribute failures.</summary>
 public sealed class PrivateNamesTests
 {
-    private const BindingFlags All = BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic;
+    private const BindingFlags All =
+        BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic;
 
     [Theory]
     [InlineData(typeof(HttpClient), PrivateNames.SendsHttp1Body)]
@@ -28,5 +29,6 @@ public sealed class PrivateNamesTests
     [InlineData(typeof(HttpClient), PrivateNames.ProtocolErrorText)]
     [InlineData(typeof(GrpcChannel), PrivateNames.DisposedGrpcCallText)]
     public void The_text_that_an_error_is_searched_for_is_in_its_library(Type library, string text) =>
-        Assert.True(File.ReadAllBytes(library.Assembly.Location).AsSpan().IndexOf(Encoding.Unicode.GetBytes(text)) >= 0);
+        Assert.True(
+            File.ReadAllBytes(library.Assembly.Location).AsSpan().IndexOf(Encoding.Unicode.GetBytes(text)) >= 0);
 }

@@ -11,7 +11,8 @@ public sealed class UnavailableStatusTests
     [InlineData(502, 1)]
     [InlineData(503, 1)]
     [InlineData(504, 1)]
-    public async Task In_each_outage_only_the_statuses_of_an_absent_server_earn_an_early_probe(int status, int secondsOpen)
+    public async Task In_each_outage_only_the_statuses_of_an_absent_server_earn_an_early_probe(
+        int status, int secondsOpen)
     {
         using var network = new VirtualNetwork { Seed = 1 };
         using var proxy = new Proxy();
@@ -36,7 +37,8 @@ public sealed class UnavailableStatusTests
     {
         public HttpStatusCode Status { get; set; }
 
-        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+        protected override Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken) =>
             Task.FromResult(new HttpResponseMessage(Status));
     }
 }

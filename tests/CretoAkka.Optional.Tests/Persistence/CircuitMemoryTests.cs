@@ -156,7 +156,8 @@ public sealed class CircuitMemoryTests : IDisposable
     }
 
     private ActorSystem Start(string more = "") => ActorSystem.Create("node", CretoConfiguration.Reference
-        .WithText($"{Settings}creto.memory.directory = \"{_directory.Replace('\\', '/')}\"\n{more}", "node.conf").ToConfig());
+        .WithText($"{Settings}creto.memory.directory = \"{_directory.Replace('\\', '/')}\"\n{more}", "node.conf")
+        .ToConfig());
 
     private Task StoredAsync(string part) => Await.ThatAsync(
         () => Directory.EnumerateFiles(_directory, "snapshot-*").Any(file => Has(file, part)), $"{part} is stored");

@@ -43,8 +43,8 @@ internal static class Made
 
     private static PendingLedger Ledger => new()
     {
-        Accepted = 100, Refused = 109, Delivered = 101, Superseded = 102, Expired = 103, Overflowed = 104, Forwarded = 105,
-        Exhausted = 106, Removed = 107, ShutDown = 108,
+        Accepted = 100, Refused = 109, Delivered = 101, Superseded = 102, Expired = 103, Overflowed = 104,
+        Forwarded = 105, Exhausted = 106, Removed = 107, ShutDown = 108,
     };
 
     private static Counts<TKind> Each<TKind>(int first)

@@ -61,7 +61,8 @@ public sealed class OpenTelemetryTests
         using var exporter = Sdk.CreateMeterProviderBuilder()
             .AddMeter(CircuitTelemetry.Name)
             .AddPrometheusHttpListener(
-                options => (options.Host, options.Port, options.ScrapeResponseCacheDurationMilliseconds) = ("127.0.0.1", port, 0))
+                options => (options.Host, options.Port, options.ScrapeResponseCacheDurationMilliseconds) =
+                    ("127.0.0.1", port, 0))
             .Build();
         using var http = new HttpClient();
         await circuits.ExecuteAsync("leaver", static _ => new ValueTask<int>(1));
@@ -71,8 +72,12 @@ public sealed class OpenTelemetryTests
 
         Assert.Equal([Latency + "_bucket", Latency + "_sum", Latency + "_count"], await NamesAsync());
 
-        async Task<IEnumerable<string>> NamesAsync() => (await http.GetStringAsync(new Uri($"http://127.0.0.1:{port}/metrics")))
-            .Split('\n').Where(line => line.Contains("leaver", StringComparison.Ordinal)).Select(line => line.Split('{')[0]).Distinct();
+        async Task<IEnumerable<string>> NamesAsync() =>
+            (await http.GetStringAsync(new Uri($"http://127.0.0.1:{port}/metrics")))
+                .Split('\n')
+                .Where(line => line.Contains("leaver", StringComparison.Ordinal))
+                .Select(line => line.Split('{')[0])
+                .Distinct();
     }
 
     [Fact]

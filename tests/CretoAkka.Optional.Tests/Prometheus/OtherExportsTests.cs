@@ -41,7 +41,8 @@ public sealed class OtherExportsTests
 
         Assert.Equal("0", await named.Value("circuit_breaker_state{peer_id=\"a\",instance_name=\"bulk\"}"));
         Assert.Equal("0", await unnamed.Value("circuit_breaker_state{peer_id=\"a\"}"));
-        Assert.All(await named.Samples(), line => Assert.Contains("instance_name=\"bulk\"", line, StringComparison.Ordinal));
+        Assert.All(
+            await named.Samples(), line => Assert.Contains("instance_name=\"bulk\"", line, StringComparison.Ordinal));
     }
 
     [Fact]

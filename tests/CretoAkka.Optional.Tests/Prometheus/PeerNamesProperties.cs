@@ -46,7 +46,8 @@ public sealed class PeerNamesProperties
     [InlineData("\n", "\\u000A")]
     [InlineData("\uD800", "\\uD800")]
     [Trait("Decision", "D22")]
-    public async Task A_name_that_reads_like_an_escape_is_not_the_peer_that_is_written_so(string escaped, string spelled)
+    public async Task A_name_that_reads_like_an_escape_is_not_the_peer_that_is_written_so(
+        string escaped, string spelled)
     {
         using var world = new World();
         world.Add(escaped);

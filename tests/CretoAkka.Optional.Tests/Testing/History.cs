@@ -16,7 +16,8 @@ internal static class History
         """;
 
     /// <summary>The entry point of a child process, which prints the history of a seed.</summary>
-    public static void Main(string[] arguments) => Console.Write(Of(int.Parse(arguments[0], CultureInfo.InvariantCulture)));
+    public static void Main(string[] arguments) =>
+        Console.Write(Of(int.Parse(arguments[0], CultureInfo.InvariantCulture)));
 
     public static string Of(int seed, string hocon = "")
     {
@@ -31,7 +32,8 @@ internal static class History
         network.Pass(Phase);
         return string.Join('\n', network.Log.Select(entry => $"{entry.At} {entry.Node} {entry.To} {entry.What}"));
 
-        void Start(string name) => network.Start(name, hocon: hocon, replica: node => Props.Create(() => new Member(node, network)));
+        void Start(string name) =>
+            network.Start(name, hocon: hocon, replica: node => Props.Create(() => new Member(node, network)));
     }
 
     private sealed class Member : ReceiveActor, IWithTimers
@@ -60,7 +62,8 @@ internal static class History
         public Asker(IActorRef peer) => ReceiveAsync<string>(async _ =>
         {
             Task answer = peer.Ask<int>(1, Timeout.InfiniteTimeSpan);
-            await answer.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            await answer.ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             Context.Parent.Tell($"answer of {Self.Path.Name}: {answer.Status}");
         });
     }

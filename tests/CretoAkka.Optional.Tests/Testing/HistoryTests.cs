@@ -17,7 +17,8 @@ public sealed class HistoryTests
     }
 
     [Fact]
-    public void Another_seed_delivers_the_votes_in_another_order() => Assert.NotEqual(Votes(OfSeven.Value), Votes(History.Of(8)));
+    public void Another_seed_delivers_the_votes_in_another_order() =>
+        Assert.NotEqual(Votes(OfSeven.Value), Votes(History.Of(8)));
 
     [Fact]
     public void Logging_does_not_change_the_history() => Assert.Equal(

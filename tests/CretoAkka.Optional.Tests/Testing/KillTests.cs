@@ -55,7 +55,8 @@ public sealed class KillTests
         network.Nodes["b"].Kill();
         network.Pass(Ms(5000));
 
-        Assert.Equal(TransitionCause.ConsecutiveFailures, Assert.Single(network.Nodes["a"].EventsOf<CircuitOpened>()).Cause);
+        Assert.Equal(
+            TransitionCause.ConsecutiveFailures, Assert.Single(network.Nodes["a"].EventsOf<CircuitOpened>()).Cause);
     }
 
     private static VirtualNetwork Pair(int? seed)

@@ -24,7 +24,8 @@ public sealed class SeededNetworkTests : IDisposable
         Assert.Empty(_network.WokenByOtherThreads);
 
         var failure = Assert.Throws<CircuitAssertionException>(
-            () => _network.PassUntil(() => false, TimeSpan.FromSeconds(0.1), () => OnAnotherThread(() => a.Replica.Tell("piped"))));
+            () => _network.PassUntil(
+                () => false, TimeSpan.FromSeconds(0.1), () => OnAnotherThread(() => a.Replica.Tell("piped"))));
 
         Assert.Equal(["akka://a/user/replica"], _network.WokenByOtherThreads);
         Assert.EndsWith("(WokenByOtherThreads): akka://a/user/replica", failure.Message, StringComparison.Ordinal);
@@ -72,7 +73,9 @@ public sealed class SeededNetworkTests : IDisposable
 
         _network.Pass(Minute);
 
-        Assert.Equal((VirtualTime.Start + Minute, Minute, Minute), (scheduler.Now, scheduler.MonotonicClock, scheduler.HighResMonotonicClock));
+        Assert.Equal(
+            (VirtualTime.Start + Minute, Minute, Minute),
+            (scheduler.Now, scheduler.MonotonicClock, scheduler.HighResMonotonicClock));
     }
 
     [Theory]
@@ -105,7 +108,8 @@ public sealed class SeededNetworkTests : IDisposable
             else
                 finished = _network.Now;
         });
-        _network.Start("a", replica: _ => On<int>((count, context) => context.ActorOf(child).Tell(count))).Replica.Tell(10_000);
+        _network.Start("a", replica: _ => On<int>((count, context) => context.ActorOf(child).Tell(count)))
+            .Replica.Tell(10_000);
 
         _network.Pass(Ms(100));
 
@@ -117,7 +121,11 @@ public sealed class SeededNetworkTests : IDisposable
     {
         var local = new AsyncLocal<string?> { Value = "of the test" };
         (Thread?, SynchronizationContext?, string?) seen = default;
-        _network.Start("a", replica: _ => On<int>((_, _) => seen = (Thread.CurrentThread, SynchronizationContext.Current, local.Value))).Replica.Tell(1);
+        _network.Start(
+                "a",
+                replica: _ => On<int>((_, _) =>
+                    seen = (Thread.CurrentThread, SynchronizationContext.Current, local.Value)))
+            .Replica.Tell(1);
         var context = SynchronizationContext.Current;
 
         _network.Settle();
@@ -155,7 +163,8 @@ public sealed class SeededNetworkTests : IDisposable
         _network.Introduce();
         var sender = a.System.ActorOf(actor => actor.ReceiveAsync<int>(async (number, _) =>
         {
-            await a.Circuits.SendAsync("b", number, new MessageTraits { Substitutable = true }); // Each call asks the circuit for room.
+            // Each call asks the circuit for room.
+            await a.Circuits.SendAsync("b", number, new MessageTraits { Substitutable = true });
             a.Replica.Tell(number);
         }));
 
@@ -171,7 +180,8 @@ public sealed class SeededNetworkTests : IDisposable
     {
         var order = new List<char>();
         var system = _network.Start("a").System;
-        var (x, y) = (system.ActorOf(On<int>((_, _) => order.Add('x'))), system.ActorOf(On<int>((_, _) => order.Add('y'))));
+        var (x, y) =
+            (system.ActorOf(On<int>((_, _) => order.Add('x'))), system.ActorOf(On<int>((_, _) => order.Add('y'))));
 
         for (var round = 0; round < 100; round++)
         {
@@ -179,7 +189,9 @@ public sealed class SeededNetworkTests : IDisposable
             _network.Settle();
         }
 
-        Assert.Equal(["xxyy", "xyxy", "xyyx", "yxxy", "yxyx", "yyxx"], order.Chunk(4).Select(run => new string(run)).Distinct().Order());
+        Assert.Equal(
+            ["xxyy", "xyxy", "xyyx", "yxxy", "yxyx", "yyxx"],
+            order.Chunk(4).Select(run => new string(run)).Distinct().Order());
     }
 
     [Fact]
@@ -207,7 +219,8 @@ public sealed class SeededNetworkTests : IDisposable
     public void Time_passes_for_an_actor_that_polls_with_a_timer_without_a_delay()
     {
         var polls = 0;
-        var poller = On<int>((_, context) => context.System.Scheduler.ScheduleTellOnce(0, context.Self, ++polls, context.Self));
+        var poller =
+            On<int>((_, context) => context.System.Scheduler.ScheduleTellOnce(0, context.Self, ++polls, context.Self));
         _network.Start("a", replica: _ => poller).Replica.Tell(0);
 
         _network.Pass(Ms(20));

@@ -64,9 +64,13 @@ public abstract class VirtualNetworkTests : IDisposable
         A.Circuits.Send("nobody", "vote");
         Akka.Event.LoggingExtensions.Warning(_network.Nodes["b"].System.Log, "The disk is full");
 
-        var failure = Assert.Throws<CircuitAssertionException>(() => _network.PassUntil(() => false, TimeSpan.FromSeconds(1)));
+        var failure =
+            Assert.Throws<CircuitAssertionException>(() => _network.PassUntil(() => false, TimeSpan.FromSeconds(1)));
 
-        Assert.Contains("\na: refused a message for nobody: Peer 'nobody' has no address", failure.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "\na: refused a message for nobody: Peer 'nobody' has no address",
+            failure.Message,
+            StringComparison.Ordinal);
         Assert.Contains("\nb: warning: The disk is full", failure.Message, StringComparison.Ordinal);
     }
 

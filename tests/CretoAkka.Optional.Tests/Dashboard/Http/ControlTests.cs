@@ -18,7 +18,9 @@ public sealed class ControlTests
 
         foreach (var act in new[] { "force-open", "force-close", "reset", "release" })
             await AssertAsync(
-                host.ActAsync("node-2", act), HttpStatusCode.Forbidden, "Commands are refused: creto.dashboard.allow-control is off.");
+                host.ActAsync("node-2", act),
+                HttpStatusCode.Forbidden,
+                "Commands are refused: creto.dashboard.allow-control is off.");
 
         Assert.Equal(CircuitMode.Automatic, host.Circuits.GetStats("node-2").Mode);
     }
@@ -44,7 +46,8 @@ public sealed class ControlTests
     [Fact]
     public async Task A_cross_origin_command_is_refused_even_with_the_token()
     {
-        await using var host = await DashboardHost.WithControlAsync("creto.dashboard.nodes = [\"http://127.0.0.1:5081\"]");
+        await using var host =
+            await DashboardHost.WithControlAsync("creto.dashboard.nodes = [\"http://127.0.0.1:5081\"]");
         host.Circuits.AddPeer("node-2");
         var own = host.Url.GetLeftPart(UriPartial.Authority);
 
@@ -98,7 +101,8 @@ public sealed class ControlTests
 
         using var refused = await host.ActAsync("node-2", "force-open");
         var reply = JsonDocument.Parse(await refused.Content.ReadAsStringAsync()).RootElement;
-        Assert.Equal((HttpStatusCode.Conflict, "BudgetSpent"), (refused.StatusCode, reply.GetProperty("reply").GetString()));
+        Assert.Equal(
+            (HttpStatusCode.Conflict, "BudgetSpent"), (refused.StatusCode, reply.GetProperty("reply").GetString()));
 
         await DoneAsync(host, "force-open", """{"overrideBudget": true}""");
         using var state = JsonDocument.Parse(await host.Http.GetStringAsync(new Uri(host.Url, "/api/circuits")));
@@ -179,7 +183,8 @@ public sealed class ControlTests
         Assert.DoesNotContain("<script", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         var all = await host.Http.GetStringAsync(new Uri(host.Url, "/api/circuits"));
         Assert.DoesNotContain("<script", all, StringComparison.Ordinal);
-        Assert.Equal(peer, JsonDocument.Parse(all).RootElement.GetProperty("circuits")[0].GetProperty("peer").GetString());
+        Assert.Equal(
+            peer, JsonDocument.Parse(all).RootElement.GetProperty("circuits")[0].GetProperty("peer").GetString());
         await AssertAsync(
             host.ActAsync(peer + "x", "reset"), HttpStatusCode.NotFound, $"There is no peer '{peer}x'.");
     }

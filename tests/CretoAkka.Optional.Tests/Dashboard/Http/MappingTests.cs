@@ -20,7 +20,8 @@ public sealed class MappingTests
     [InlineData("/", "/admin/")]
     public async Task A_page_in_a_group_loads_its_files_and_uses_the_api_of_its_group(string pattern, string path)
     {
-        await using var host = await DashboardHost.StartAsync(map: app => app.MapGroup("/admin").MapCircuitDashboard(pattern));
+        await using var host =
+            await DashboardHost.StartAsync(map: app => app.MapGroup("/admin").MapCircuitDashboard(pattern));
         host.Circuits.AddPeer("node-2");
 
         Assert.Equal(["node-2"], await LinkedPage.PeersAsync(host.Http, new Uri(host.Url, path)));

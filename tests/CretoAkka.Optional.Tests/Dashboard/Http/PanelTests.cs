@@ -22,7 +22,8 @@ public sealed class PanelTests
         await using var openStream = await open.StreamAsync();
 
         Assert.Equal(JsonValueKind.Null, (await closedStream.UntilAsync("hello")).GetProperty("panel").ValueKind);
-        Assert.Equal("Own", (await openStream.UntilAsync("hello")).GetProperty("panel").GetProperty("title").GetString());
+        Assert.Equal(
+            "Own", (await openStream.UntilAsync("hello")).GetProperty("panel").GetProperty("title").GetString());
         Assert.Equal(HttpStatusCode.Forbidden, await PressAsync(closed, "do"));
         Assert.Equal(HttpStatusCode.OK, await PressAsync(open, "do"));
         Assert.Equal(HttpStatusCode.Conflict, await PressAsync(open, "fail"));

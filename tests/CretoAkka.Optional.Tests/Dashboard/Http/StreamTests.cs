@@ -23,7 +23,8 @@ public sealed class StreamTests
 
         Assert.Equal("node-1", hello.GetProperty("node").GetString());
         Assert.False(hello.GetProperty("control").GetBoolean());
-        Assert.Equal(["http://127.0.0.1:5080"], hello.GetProperty("nodes").EnumerateArray().Select(n => n.GetString()!));
+        Assert.Equal(
+            ["http://127.0.0.1:5080"], hello.GetProperty("nodes").EnumerateArray().Select(n => n.GetString()!));
         Assert.Equal("Closed", circuit.GetProperty("state").GetString());
         Assert.Equal("Closed", again.GetProperty("state").GetString());
     }
@@ -163,7 +164,8 @@ public sealed class StreamTests
         await stream.UntilAsync("state", state => state.GetProperty("running").GetBoolean());
         circuits.ForceOpen("node-2");
 
-        Assert.Equal(("node-7", false), (down.GetProperty("node").GetString(), down.GetProperty("running").GetBoolean()));
+        Assert.Equal(
+            ("node-7", false), (down.GetProperty("node").GetString(), down.GetProperty("running").GetBoolean()));
         Assert.Contains("Open", Words(await stream.UntilAsync("entries")));
     }
 

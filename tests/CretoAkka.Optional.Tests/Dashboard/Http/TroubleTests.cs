@@ -12,7 +12,8 @@ public sealed class TroubleTests
     [Fact]
     public async Task A_peer_in_trouble_has_its_beginning_its_cause_and_a_link_into_the_runbook()
     {
-        await using var host = await DashboardHost.StartAsync("creto.dashboard.runbook = \"https://example.org/runbook\"");
+        await using var host =
+            await DashboardHost.StartAsync("creto.dashboard.runbook = \"https://example.org/runbook\"");
         for (var i = 0; i < 5; i++)
             host.Circuits.RecordFailure("node-2", cause: FailureCause.Timeout);
 
