@@ -23,7 +23,7 @@ public class CircuitProperties
         {
             var world = new CircuitWorld(history.Policy);
             var circuit = Circuit.Create(history.Policy, now: world.Now);
-            var twin = new CircuitModel(history.Policy, world.Now);
+            var model = new CircuitModel(history.Policy, world.Now);
 
             foreach (var step in history.Steps)
             {
@@ -32,8 +32,8 @@ public class CircuitProperties
                 circuit = did.Next;
                 world.After(did);
 
-                Assert.Equal(twin.Happen(happened, world.Policy), (did.Reply, did.Observed));
-                AssertSame(twin, circuit, world.Now);
+                Assert.Equal(model.Happen(happened, world.Policy), (did.Reply, did.Observed));
+                AssertSame(model, circuit, world.Now);
             }
         }, iter: Histories);
 
@@ -112,22 +112,23 @@ public class CircuitProperties
         return did.Next;
     }
 
-    private static void AssertSame(CircuitModel twin, Circuit circuit, TimeSpan now)
+    private static void AssertSame(CircuitModel model, Circuit circuit, TimeSpan now)
     {
         Assert.Equal(
-            (twin.State, twin.Mode, twin.Generation, twin.Cause, twin.TripCause, twin.LastFailure),
+            (model.State, model.Mode, model.Generation, model.Cause, model.TripCause, model.LastFailure),
             (circuit.State, circuit.Mode, circuit.Generation, circuit.Cause, circuit.TripCause, circuit.LastFailure));
-        Assert.Equal(twin.Suspected, circuit.IsSuspected);
+        Assert.Equal(model.Suspected, circuit.IsSuspected);
         Assert.Equal(
-            (twin.CallFailures, twin.SessionFailures, twin.ProbesOut, twin.ProbesGood, twin.Deadline, twin.Entered),
+            (model.CallFailures, model.SessionFailures, model.ProbesOut, model.ProbesGood, model.Deadline,
+                model.Entered),
             (circuit.FailureRuns.Calls, circuit.FailureRuns.Session, circuit.ProbesInFlight,
                 circuit.ProbesSucceeded, circuit.Deadline, circuit.EnteredAt));
 
         // A closed circuit lowers its back-off lazily, while the reference model lowers it at once.
         if (circuit.State != CircuitState.Closed)
-            Assert.Equal(twin.Trips, circuit.BackoffExponent);
+            Assert.Equal(model.Trips, circuit.BackoffExponent);
 
-        var waits = twin.Mode == CircuitMode.Automatic && twin.State != CircuitState.Closed;
-        Assert.Equal(waits ? twin.Deadline - now : null, circuit.RetryAfter(now));
+        var waits = model.Mode == CircuitMode.Automatic && model.State != CircuitState.Closed;
+        Assert.Equal(waits ? model.Deadline - now : null, circuit.RetryAfter(now));
     }
 }

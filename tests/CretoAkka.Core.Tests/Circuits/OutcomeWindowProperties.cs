@@ -24,7 +24,7 @@ public class OutcomeWindowProperties
         Gen.Select(Rules, Histories).Seeded().Sample((rule, history) =>
         {
             var (window, single) = (new OutcomeWindow(rule), new OutcomeWindow(rule));
-            var twin = new OutcomeWindowModel(rule);
+            var model = new OutcomeWindowModel(rule);
             var now = TimeSpan.FromHours(1);
 
             foreach (var (wait, successes) in history)
@@ -32,27 +32,27 @@ public class OutcomeWindowProperties
                 now += TimeSpan.FromMilliseconds(wait);
                 if (successes == 0)
                 {
-                    var trips = twin.Fail(now);
+                    var trips = model.Fail(now);
                     FastAssert.Equal(trips, window.WouldTrip(now));
                     FastAssert.Equal((trips, trips), (window.Fail(now), single.Fail(now)));
                     if (trips)
-                        Clear(window, single, twin);
+                        Clear(window, single, model);
                 }
                 window.Succeed(successes, now);
                 for (var i = 0; i < successes; i++)
                 {
                     single.Succeed(1, now);
-                    twin.Succeed(now);
+                    model.Succeed(now);
                 }
-                FastAssert.Equal(twin.Counts, (window.Count, window.Failures));
-                FastAssert.Equal(twin.Counts, (single.Count, single.Failures));
+                FastAssert.Equal(model.Counts, (window.Count, window.Failures));
+                FastAssert.Equal(model.Counts, (single.Count, single.Failures));
             }
         }, iter: RandomRuns.Of(3_000));
 
-    private static void Clear(OutcomeWindow window, OutcomeWindow single, OutcomeWindowModel twin)
+    private static void Clear(OutcomeWindow window, OutcomeWindow single, OutcomeWindowModel model)
     {
         window.Clear();
         single.Clear();
-        twin.Clear();
+        model.Clear();
     }
 }

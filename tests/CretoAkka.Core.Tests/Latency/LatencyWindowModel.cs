@@ -39,8 +39,8 @@ public class LatencyWindowModel
         foreach (var percent in new[] { 0, 1, 33, 50, 90, 99, 100 })
         {
             // Nearest rank: the smallest sample with at least this percentage of all samples at or below it.
-            var twin = sorted.First(s => sorted.Count(other => other <= s) * 100 >= percent * sorted.Length);
-            Assert.Equal(TimeSpan.FromMicroseconds(twin), window.Percentile(percent));
+            var model = sorted.First(s => sorted.Count(other => other <= s) * 100 >= percent * sorted.Length);
+            Assert.Equal(TimeSpan.FromMicroseconds(model), window.Percentile(percent));
         }
     }
 }

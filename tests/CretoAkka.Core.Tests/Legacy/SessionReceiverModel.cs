@@ -26,17 +26,17 @@ public class SessionReceiverModel
     public void The_receiver_agrees_with_its_reference_model() => Histories.Seeded().Sample((window, steps) =>
     {
         var policy = SessionPolicy.Default with { WindowMessages = window, MaxMissingRanges = 3 };
-        var (twin, receiver) = (new SessionReceiverModel(), new SessionReceiver(policy, 1, 1));
+        var (model, receiver) = (new SessionReceiverModel(), new SessionReceiver(policy, 1, 1));
         foreach (var (kind, offset) in steps)
         {
-            var number = twin._lowest + offset;
+            var number = model._lowest + offset;
             if (kind < 6)
-                FastAssert.Equal(twin.Accept(number, 2 * window), receiver.Accept(number, 0, Now));
+                FastAssert.Equal(model.Accept(number, 2 * window), receiver.Accept(number, 0, Now));
             else if (kind < 8)
-                twin.Refuse(number, isUnreadable: kind == 7, receiver);
+                model.Refuse(number, isUnreadable: kind == 7, receiver);
             else
-                twin.Advance(number - (kind == 8 ? 0 : offset - 1), receiver);
-            twin.AssertSame(receiver.TakeAck(), most: 3);
+                model.Advance(number - (kind == 8 ? 0 : offset - 1), receiver);
+            model.AssertSame(receiver.TakeAck(), most: 3);
         }
     }, iter: RandomRuns.Of(5_000));
 

@@ -28,12 +28,12 @@ public class SessionSenderModel
     [Fact]
     public void The_sender_agrees_with_its_reference_model() => Histories.Seeded().Sample(history =>
     {
-        var twin = new SessionSenderModel();
+        var model = new SessionSenderModel();
         foreach (var (kind, a, b, wait) in history)
         {
-            twin._now += TimeSpan.FromMilliseconds(wait);
-            twin.Do(kind, a, b);
-            twin.AssertSame();
+            model._now += TimeSpan.FromMilliseconds(wait);
+            model.Do(kind, a, b);
+            model.AssertSame();
         }
     }, iter: RandomRuns.Of(5_000));
 

@@ -25,7 +25,7 @@ public class OutboundQueueModel
         Gen.Select(Gen.Int[0, 99], Gen.Int[0, 63], Gen.Int[0, 63], Gen.Int[0, 63]).Array[Steps];
 
     private readonly OutboundQueue<int> _queue = new(Policy);
-    private readonly OutboundTwin _twin = new(Policy);
+    private readonly ReferenceQueue _model = new(Policy);
     private readonly Dictionary<int, Pending<int>> _real = [];
     private readonly List<(int, PendingOutcome)> _told = [];
     private readonly HashSet<int> _ended = [];
@@ -77,7 +77,7 @@ public class OutboundQueueModel
         if ((a + b + c) % 4 == 0)
             label = new() { Class = label.Class }; // The queue stores messages with only a class separately.
         var bytes = (a * 7 + b) % 31 * (c % 11 == 0 ? 3 : 1);
-        var position = _twin.Enqueue(bytes, label, _now);
+        var position = _model.Enqueue(bytes, label, _now);
         var result = _queue.Enqueue(_real.Count + 1, bytes, label, _now);
         FastAssert.Equal((position is null, position ?? 0), (result.IsTooLarge, result.Position));
         if (result.Message is { } message)
@@ -91,16 +91,16 @@ public class OutboundQueueModel
     private void Dequeue()
     {
         // Limit the messages in flight, as a small window would.
-        if (_twin.InFlight.Count() >= 10)
+        if (_model.InFlight.Count() >= 10)
             return;
         _queue.TryDequeue(out var message);
-        FastAssert.Equal(_twin.Dequeue()?.Number, message?.Item);
+        FastAssert.Equal(_model.Dequeue()?.Number, message?.Item);
     }
 
     private void Trickle(int a, int b)
     {
         var (bytes, messages) = (a, b % 4 == 0 ? 2 : int.MaxValue);
-        FastAssert.Equal(_twin.Trickle(bytes, messages).Select(m => m.Number),
+        FastAssert.Equal(_model.Trickle(bytes, messages).Select(m => m.Number),
             _queue.TakeTrickle(bytes, messages).Select(m => m.Item));
     }
 
@@ -108,69 +108,69 @@ public class OutboundQueueModel
     // queue must ignore.
     private void Requeue(int bits)
     {
-        var chosen = _twin.InFlight.Where((_, i) => (bits >> i % 6 & 1) != 0).ToList();
-        var other = _twin.Pending.FirstOrDefault(m => m.SentAs is null)?.Number ?? _ended.FirstOrDefault();
+        var chosen = _model.InFlight.Where((_, i) => (bits >> i % 6 & 1) != 0).ToList();
+        var other = _model.Pending.FirstOrDefault(m => m.SentAs is null)?.Number ?? _ended.FirstOrDefault();
         var real = chosen.Select(m => m.Number).Append(other).Where(_real.ContainsKey).Select(n => _real[n]);
         Tell(_queue.Requeue(real.ToList(), _now));
-        _twin.Requeue(chosen, _now);
+        _model.Requeue(chosen, _now);
     }
 
     private void End(int a, int b)
     {
         if (_real.Count == 0)
             return;
-        var number = _twin.Pending.Count > 0 ? _twin.Pending[a % _twin.Pending.Count].Number : 1;
+        var number = _model.Pending.Count > 0 ? _model.Pending[a % _model.Pending.Count].Number : 1;
         var outcome = b % 3 > 0 ? PendingOutcome.Delivered : (PendingOutcome)(b % 8);
         Assert.NotEqual(_ended.Contains(number), _queue.End(_real[number], outcome));
         Assert.False(_queue.End(_real[number], outcome));
         if (_ended.Contains(number))
             return;
         _told.Add((number, outcome));
-        _twin.End(_twin.Pending.Single(m => m.Number == number), outcome);
+        _model.End(_model.Pending.Single(m => m.Number == number), outcome);
     }
 
     private void Advance(int a, int b)
     {
         var (lane, instance) = (Lanes[1 + a % 3]!, _step / 10 + b % 6 - 4);
-        _twin.Advance(lane, instance);
+        _model.Advance(lane, instance);
         Tell(_queue.AdvanceWatermark(lane, instance));
     }
 
     private void Expire()
     {
-        _twin.Expire(_now);
+        _model.Expire(_now);
         Tell(_queue.Expire(_now));
     }
 
     private void DropOldest()
     {
-        _twin.DropOldest(_now);
+        _model.DropOldest(_now);
         if (_queue.DropOldest(_now) is { } dropped)
             Tell([dropped]);
     }
 
     private void RequeueAll()
     {
-        _twin.RequeueAll(_now);
+        _model.RequeueAll(_now);
         Tell(_queue.RequeueAll(_now));
     }
 
     private void EndAll(int a)
     {
-        _twin.EndAll((PendingOutcome)(a % 8));
+        _model.EndAll((PendingOutcome)(a % 8));
         Tell(_queue.EndAll((PendingOutcome)(a % 8)));
     }
 
     // Messages are dequeued in the reference model's order, and every accepted message gets an outcome.
     private void Drain()
     {
-        while (_twin.Dequeue() is { } next)
+        while (_model.Dequeue() is { } next)
         {
             Assert.True(_queue.TryDequeue(out var message));
             FastAssert.Equal(next.Number, message.Item);
             Assert.True(_queue.End(message, PendingOutcome.Delivered));
             _told.Add((next.Number, PendingOutcome.Delivered));
-            _twin.End(next, PendingOutcome.Delivered);
+            _model.End(next, PendingOutcome.Delivered);
             AssertSame();
         }
         EndAll((int)PendingOutcome.ShutDown);
@@ -186,27 +186,27 @@ public class OutboundQueueModel
 
     private void AssertSame()
     {
-        _twin.Settle();
-        if (!_twin.Ended.SequenceEqual(_told))
-            FastAssert.Equal(_twin.Ended, _told);
+        _model.Settle();
+        if (!_model.Ended.SequenceEqual(_told))
+            FastAssert.Equal(_model.Ended, _told);
         foreach (var (number, _) in _told)
             Assert.True(_ended.Add(number), "a message ended twice");
         _told.Clear();
-        _twin.Ended.Clear();
+        _model.Ended.Clear();
         AssertSame(MessageClass.Critical);
         AssertSame(MessageClass.Normal);
         AssertSame(MessageClass.Bulk);
-        FastAssert.Equal(_twin.Head?.Number, _queue.Head?.Item);
-        FastAssert.Equal(_twin.NextExpiry, _queue.NextExpiry);
-        FastAssert.Equal(_twin.RefusedLanes, _queue.RefusedLanes);
+        FastAssert.Equal(_model.Head?.Number, _queue.Head?.Item);
+        FastAssert.Equal(_model.NextExpiry, _queue.NextExpiry);
+        FastAssert.Equal(_model.RefusedLanes, _queue.RefusedLanes);
     }
 
     // Also checks two invariants without the reference model: the limits hold, and every message is accounted for.
     private void AssertSame(MessageClass of)
     {
         var stats = _queue.Stats(of);
-        if (_twin.Stats(of) != stats)
-            FastAssert.Equal(_twin.Stats(of), stats);
+        if (_model.Stats(of) != stats)
+            FastAssert.Equal(_model.Stats(of), stats);
         Assert.True(stats.Ledger.Balances);
         Assert.True(stats.Waiting <= 6 && stats.WaitingBytes <= 60);
     }

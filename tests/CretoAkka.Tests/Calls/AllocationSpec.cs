@@ -15,7 +15,7 @@ namespace CretoAkka.Tests.Calls;
 /// asynchronous operation. The tests take the minimum of several runs, because the runtime sometimes allocates too, for
 /// example when it recompiles a method.
 /// </remarks>
-[SuppressMessage("Reliability", "CA2012", Justification = "What completes at once is looked at without awaiting it.")]
+[SuppressMessage("Reliability", "CA2012", Justification = "The tests inspect calls without awaiting them.")]
 [SuppressMessage("Usage", "xUnit1031", Justification = "The same as for CA2012.")]
 public class AllocationSpec : CircuitTestKit
 {

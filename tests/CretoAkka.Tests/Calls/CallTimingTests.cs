@@ -9,7 +9,7 @@ using CretoAkka.Tests.Support;
 namespace CretoAkka.Tests.Calls;
 
 /// <summary>Which calls read the clock, and the guarantees for those that do not.</summary>
-[SuppressMessage("Reliability", "CA2012", Justification = "Whether a call has ended is looked at without awaiting it.")]
+[SuppressMessage("Reliability", "CA2012", Justification = "The tests inspect calls without awaiting them.")]
 public sealed class CallTimingTests
 {
     private const int Many = 10_000;

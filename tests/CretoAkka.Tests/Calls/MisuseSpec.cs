@@ -6,7 +6,7 @@ using CretoAkka.Tests.Support;
 namespace CretoAkka.Tests.Calls;
 
 /// <summary>A caller's mistake affects only that caller.</summary>
-[SuppressMessage("Reliability", "CA2012", Justification = "What the rule forbids is what is shown to be harmless.")]
+[SuppressMessage("Reliability", "CA2012", Justification = "The tests show that this misuse is harmless.")]
 [SuppressMessage("Usage", "xUnit1030", Justification = "The continuation has to run where the operation ends.")]
 [SuppressMessage("Usage", "xUnit1031", Justification = "The same as for CA2012.")]
 public class MisuseSpec : CircuitTestKit

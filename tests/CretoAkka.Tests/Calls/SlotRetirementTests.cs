@@ -6,7 +6,7 @@ using CretoAkka.Tests.Support;
 namespace CretoAkka.Tests.Calls;
 
 /// <summary>Calls start without a fence. Concurrent sweeps, closes and cancellations must not miss them.</summary>
-[SuppressMessage("Reliability", "CA2012", Justification = "Whether a call has ended is looked at without awaiting it.")]
+[SuppressMessage("Reliability", "CA2012", Justification = "The tests inspect calls without awaiting them.")]
 [Trait("Category", "Long")]
 public class SlotRetirementTests
 {

@@ -6,7 +6,7 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Calls;
 
-[SuppressMessage("Reliability", "CA2012", Justification = "Whether a call has ended is looked at without awaiting it.")]
+[SuppressMessage("Reliability", "CA2012", Justification = "The tests inspect calls without awaiting them.")]
 public class SlotTableTests
 {
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(10);

@@ -108,13 +108,13 @@ public class GateOrderProperties
         private readonly ManualTime _time = new();
         private readonly CircuitGate _gate;
         private readonly Admission?[] _held = new Admission?[Permits + 3];
-        private ToldGate _twin;
+        private ToldGate _model;
 
         public Side()
         {
             var settings = TestSettings.Peer with { CallFailureRate = Rule };
             _gate = new CircuitGate("node-2", settings, new NodeClock(_time), (_, _) => { });
-            _twin = ToldGate.Create(_gate.Circuit);
+            _model = ToldGate.Create(_gate.Circuit);
         }
 
         private TimeSpan Now => _gate.Now;
@@ -123,17 +123,17 @@ public class GateOrderProperties
         {
             _time.Advance(span);
             _gate.Apply(CircuitInput.Tick);
-            _twin = _twin.Elapse(Now, Policy);
+            _model = _model.Elapse(Now, Policy);
         }
 
         public void Do(Told told)
         {
-            var (next, reply) = _twin.Step(told, Now, Policy, Rule);
-            _twin = next;
+            var (next, reply) = _model.Step(told, Now, Policy, Rule);
+            _model = next;
             Assert.Equal(reply, Ask(told));
         }
 
-        public void AssertSame() => Assert.Equal(_twin.Stats(Now), _gate.Stats());
+        public void AssertSame() => Assert.Equal(_model.Stats(Now), _gate.Stats());
 
         public object Ask(Told told)
         {
@@ -159,9 +159,9 @@ public class GateOrderProperties
         public bool HasOrder(Told[][] acts, object[][] replies)
         {
             var stats = _gate.Stats();
-            return Follow(_twin, new int[acts.Length]);
+            return Follow(_model, new int[acts.Length]);
 
-            bool Follow(ToldGate twin, int[] done)
+            bool Follow(ToldGate model, int[] done)
             {
                 var left = false;
                 for (var thread = 0; thread < acts.Length; thread++)
@@ -170,7 +170,7 @@ public class GateOrderProperties
                         continue;
                     left = true;
                     var told = acts[thread][done[thread]];
-                    var (next, reply) = twin.Step(
+                    var (next, reply) = model.Step(
                         told with { Permit = Own(thread, told) }, Now, Policy, Rule);
                     if (!reply.Equals(replies[thread][done[thread]]))
                         continue;
@@ -179,7 +179,7 @@ public class GateOrderProperties
                         return true;
                     done[thread]--;
                 }
-                return !left && twin.Stats(Now) == stats;
+                return !left && model.Stats(Now) == stats;
             }
         }
 

@@ -7,7 +7,7 @@ namespace CretoAkka.Pbft.Tests.Store;
 /// <summary>Compares the store with a reference model: a list of all writes, searched backwards.</summary>
 public class KeyValueStoreModel
 {
-    private sealed class Twin
+    private sealed class ReferenceStore
     {
         private readonly List<(string Key, string Value)> _writes = [];
 
@@ -42,13 +42,13 @@ public class KeyValueStoreModel
     public void The_store_answers_like_a_list_of_all_writes() => History.Seeded().Sample(
         history =>
         {
-            var (store, twin) = (new KeyValueStore(), new Twin());
+            var (store, model) = (new KeyValueStore(), new ReferenceStore());
             foreach (var (key, value) in history)
             {
-                var expected = value is null ? twin.Get(key) : twin.Put(key, value);
+                var expected = value is null ? model.Get(key) : model.Put(key, value);
                 var operation = value is null ? Operations.Get(key) : Operations.Put(key, value);
                 Assert.Equal(expected.Encode(), store.Apply(operation.Span));
-                Assert.Equal(twin.Count, store.Count);
+                Assert.Equal(model.Count, store.Count);
             }
         },
         iter: RandomRuns.Of(2_000));

@@ -5,7 +5,7 @@ namespace CretoAkka.Core.Tests.Queues;
 /// <summary>
 /// The reference model of the outbound queue: one list of all pending messages, searched and sorted for each query.
 /// </summary>
-internal sealed class OutboundTwin(OutboundPolicy policy)
+internal sealed class ReferenceQueue(OutboundPolicy policy)
 {
     internal sealed record Message(int Number, int Bytes, TimeSpan At, MessageLabel Label)
     {
