@@ -21,6 +21,10 @@ public sealed class CodeBuiltSettingsTests
     {
         { "creto.node", s => s with { Node = new string('x', 257) } },
         { "creto.circuit-breaker.max-peers", s => s with { MaxPeers = 0 } },
+        {
+            Circuits + "max-peers",
+            s => s with { MaxPeers = 1, Peers = s.Peers.Add("a", s.Default).Add("b", s.Default) }
+        },
         { Circuits + "failure-threshold", s => WithCircuit(s, c => c with { FailureThreshold = 0 }) },
         { Circuits + "timeout", s => WithCircuit(s, c => c with { OpenTimeout = -TimeSpan.FromTicks(1) }) },
         { Circuits + "mode", s => WithCircuit(s, c => c with { Mode = CircuitMode.ForcedOpen }) },

@@ -152,6 +152,30 @@ public sealed class FileTests : IDisposable
     }
 
     [Fact]
+    public void At_most_16_files_may_include_each_other_in_a_row()
+    {
+        var files = Enumerable.Range(1, 16).Select(i => _folder.Write($"{i}.conf", $"include \"{i + 1}.conf\""))
+            .ToList();
+        _folder.Write("17.conf", "creto.node = last");
+
+        Assert.Equal("last", CretoSettings.Load(files[1]).Node);
+        var refused = Assert.Throws<CretoConfigurationException>(() => CretoSettings.Load(files[0]));
+        Assert.Contains("at most 16 files", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_file_of_more_than_16_MiB_is_refused()
+    {
+        var file = _folder.Write("node.conf", "");
+        using (var stream = File.OpenWrite(file))
+            stream.SetLength((16 * 1024 * 1024) + 1);
+
+        var refused = Assert.Throws<CretoConfigurationException>(() => CretoSettings.Load(file));
+
+        Assert.Contains("longer than 16777216 bytes", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_missing_file_is_refused()
     {
         var file = Path.Combine(_folder.Path, "missing.conf");

@@ -69,6 +69,8 @@ public sealed class HoconReaderTests
     [Theory]
     [InlineData("a = [1, 2\n3,]", new[] { "1", "2", "3" })]
     [InlineData("a = []", new string[0])]
+    [InlineData("a = [ ]", new string[0])]
+    [InlineData("a = [\n  # none yet\n]", new string[0])]
     [InlineData("a = [1]\na += 2\na += \"3 4\"", new[] { "1", "2", "3 4" })]
     [InlineData("a += 1", new[] { "1" })]
     [InlineData("a = [1, null, 2]", new[] { "1", "2" })]

@@ -52,6 +52,17 @@ public sealed class PeerSectionTests
     }
 
     [Fact]
+    public void A_peer_whose_session_is_off_cannot_have_a_connection()
+    {
+        using var network = new VirtualNetwork { Seed = 1 };
+        var circuits = network.Start("a", Texts.Read("creto.circuit-breaker.peers.b.session = off")).Circuits;
+
+        var refused = Assert.Throws<ArgumentException>("peer", () => circuits.ExpectConnection("b", "/user/replica"));
+
+        Assert.Contains("session = on", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     [Trait("Decision", "D21")]
     public void A_peer_overrides_some_keys_and_inherits_the_others()
     {

@@ -84,6 +84,16 @@ public sealed class SubstitutionTests
         Assert.Equal(TimeSpan.FromSeconds(12), settings.Default.Circuit.OpenTimeout);
     }
 
+    [Fact]
+    public void At_most_64_substitutions_may_depend_on_each_other()
+    {
+        Assert.Equal("end", Texts.Read(Chain(64)).Node);
+        Assert.Contains("at most 64 substitutions", Texts.Sentence(Chain(65)), StringComparison.Ordinal);
+
+        static string Chain(int length) => "creto.node = "
+            + string.Concat(Enumerable.Range(0, length).Select(i => $"${{key{i}}}\nkey{i} = ")) + "end";
+    }
+
     private static TimeSpan Timeout(string text, params (string Name, string Value)[] environment) =>
         Texts.Read(text, environment).Default.Circuit.OpenTimeout;
 }

@@ -144,6 +144,17 @@ public sealed class ValueRefusalTests
         Assert.DoesNotContain('\n', sentence);
     }
 
+    [Theory]
+    [InlineData("Permanent")]
+    [InlineData("P99999999999D")]
+    public void A_text_that_only_resembles_an_ISO_duration_is_refused_without_a_suggestion(string text)
+    {
+        var problem = Assert.Single(Texts.Over($"creto.circuit-breaker.timeout = {text}").Check());
+
+        Assert.Equal("creto.circuit-breaker.timeout", problem.Key);
+        Assert.DoesNotContain("did you mean", problem.Sentence, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void The_error_has_this_exact_wording() => Assert.Equal(
         "node.conf:2:13: creto.circuit-breaker.timeout is 30; "

@@ -75,4 +75,17 @@ public class PeerIdTests
         Assert.NotEqual(default, (PeerId)"node-2");
         Assert.Equal("", default(PeerId).Value);
     }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(PeerId.MaxLength + 1)]
+    public void A_name_that_is_empty_or_too_long_is_refused(int length) =>
+        Assert.Throws<ArgumentException>("value", () => new PeerId(new string('x', length)));
+
+    [Fact]
+    public void A_name_sorts_after_null_and_cannot_be_compared_with_another_type()
+    {
+        Assert.True(((IComparable)new PeerId("a")).CompareTo(null) > 0);
+        Assert.Throws<ArgumentException>(() => ((IComparable)new PeerId("a")).CompareTo("a"));
+    }
 }
