@@ -67,4 +67,63 @@ public class CallResultSpec : CircuitTestKit
         Fail(Node2, 3);
         Assert.Equal((CircuitState.Open, 1L), (circuit.State, circuit.Stats.Successes));
     }
+
+    [Fact]
+    public async Task A_call_that_is_already_cancelled_returns_an_error_and_does_not_run()
+    {
+        var (cancelled, runs) = (new CancellationToken(canceled: true), 0);
+
+        var result = await Circuits.TryExecuteAsync(Node2, _ => ValueTask.FromResult(++runs), cancelled);
+
+        Assert.Equal(cancelled, Assert.IsType<OperationCanceledException>(result.Error).CancellationToken);
+        Assert.Equal(0, runs);
+    }
+
+    [Fact]
+    public async Task A_call_beyond_the_limit_on_peers_returns_an_error()
+    {
+        for (var i = 0; i < Circuits.Settings.MaxPeers; i++)
+            Circuits.AddPeer($"other-{i}");
+
+        var result = await Circuits.TryExecuteAsync(Node2, _ => ValueTask.FromResult(5));
+
+        Assert.IsType<PeerLimitException>(result.Error);
+    }
+
+    [Fact]
+    public async Task A_fallback_that_throws_fails_the_task_of_the_call()
+    {
+        Fail(Node2, 3);
+        var options = new CallOptions<int> { FallbackResult = (_, _) => throw new IOException() };
+
+        var call = Circuits.ExecuteAsync(Node2, _ => ValueTask.FromResult(5), default, options).AsTask();
+
+        await Assert.ThrowsAsync<IOException>(() => call);
+    }
+
+    [Fact]
+    public async Task A_call_without_a_result_passes_its_failure_to_the_caller_and_the_circuit()
+    {
+        var (peer, failed) = (Circuits.For(Node2), Task.FromException(new IOException()));
+
+        await Assert.ThrowsAsync<IOException>(() => peer.ExecuteAsync(_ => new ValueTask(failed)).AsTask());
+        await Assert.ThrowsAsync<IOException>(
+            () => Circuits.ExecuteAsync(Node2, static (task, _) => task, failed).AsTask());
+
+        Assert.Equal(2, peer.Stats.Failures);
+    }
+
+    [Fact]
+    public void A_permit_equals_its_copy_and_no_other_permit()
+    {
+        Assert.True(Circuits.TryAcquire(Node2, out var first));
+        Assert.True(Circuits.TryAcquire(Node2, out var concurrent));
+        Circuits.Complete(first, Outcome.Success);
+        Assert.True(Circuits.TryAcquire(Node2, out var later));
+        Permit[] permits = [first, concurrent, later, first];
+
+        Assert.Equal([true, false, false, true], permits.Select(permit => permit == first));
+        Assert.Equal([false, true, true, false], permits.Select(permit => permit != first));
+        Assert.Equal(3, permits.Cast<object>().Distinct().Count());
+    }
 }
