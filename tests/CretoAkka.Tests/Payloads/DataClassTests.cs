@@ -14,6 +14,7 @@ public sealed class DataClassTests : CodecTest
         new Heartbeat(7), new Put(1, "k", "v"), new Wrapped("a") { Size = 3 }, new Ping(), Tick.Instance, Tock.Instance,
         new Settable { Name = "n", Items = [1], Weight = 2 }, new Log([new Put(1, "k", "v")]),
         new List<Heartbeat> { new(1) },
+        new Initialized("a") { Limit = 1, Rate = 2, Count = 4 },
     ];
 
     private protected override MessageTable Table => MessageTable.Empty.With(typeof(DataClassTests).Assembly);
@@ -93,6 +94,18 @@ public sealed class DataClassTests : CodecTest
         Assert.Equal(arrived, b.Received.Messages.OfType<Heartbeat>().Count());
     }
 
+    [Fact]
+    public void A_setup_registers_the_classes_of_an_assembly()
+    {
+        var setup = new PeerCircuitsSetup();
+        var written = Write(Codec, new Heartbeat(7));
+        Assert.Null(new PayloadCodec(Node, 1000, setup.Messages).Read(written));
+
+        setup.RegisterMessages(typeof(Heartbeat).Assembly);
+
+        Assert.IsType<Heartbeat>(new PayloadCodec(Node, 1000, setup.Messages).Read(written));
+    }
+
     private sealed class Heartbeat(long term)
     {
         public long Term { get; } = term;
@@ -135,6 +148,18 @@ public sealed class DataClassTests : CodecTest
         public long? Weight { get; set; } = 1000;
 
         public decimal Price { get; set; } = 1.5m;
+    }
+
+    // The private field behind Text means that the class is admitted only if its constructor is proven to only store.
+    private sealed class Initialized(string text)
+    {
+        public int Count;
+
+        public string Text => text;
+
+        public long Limit { get; set; } = long.MaxValue;
+
+        public double Rate { get; set; } = 0.5;
     }
 
     private sealed class Ping;
