@@ -94,6 +94,24 @@ public sealed class LocalIsolationTests : VirtualNetworkTest
         Assert.DoesNotContain(_facts, fact => fact is QuorumProtocol.LocalIsolationSuspected);
     }
 
+    [Fact]
+    public void The_end_of_a_local_isolation_half_opens_a_circuit_whose_peer_has_not_answered_yet()
+    {
+        Network.Freeze("b");
+        Isolate(true);
+        Network.Pass(Ms(500), Talk);
+        for (var i = 0; i < Peer.Circuit.FailureThreshold; i++)
+            Circuits.RecordFailure(B);
+        Network.PassUntil(() => Circuits.GetQuorum().IsLocalIsolationSuspected, Ms(4000), Talk);
+        Assert.Equal(CircuitState.Open, Circuits.GetState(B));
+
+        Isolate(false);
+        Network.PassUntil(() => _facts.OfType<QuorumProtocol.LocalIsolationEnded>().Any(), Ms(2000), Talk);
+
+        var probed = Assert.Single(_nodes["a"].EventsOf<CircuitHalfOpened>());
+        Assert.Equal((B, TransitionCause.LocalIsolation), (probed.Peer, probed.Cause));
+    }
+
     private int Opened() => Network.LogOf<CircuitOpened>("a").Select(e => e.What.Peer).Distinct().Count();
 
     private void Talk()
