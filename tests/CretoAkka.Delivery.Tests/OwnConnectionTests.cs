@@ -104,6 +104,21 @@ public sealed class OwnConnectionTests : TwoNodes
         Assert.Equal(TransitionCause.ConnectionLost, Assert.Single(A.EventsOf<IsolationRefused>()).Cause);
     }
 
+    [Fact]
+    public void A_silent_connection_that_throws_when_asked_to_close_gives_way_to_the_earlier_one()
+    {
+        Connect("ab");
+        A.Circuits.Connect("b", Target, new UnclosableConnection());
+        Send(0, 5);
+        _pipes[("b", "a")].IsStalled = true;
+        Run(16);
+        _pipes[("b", "a")].IsStalled = false;
+        Run(3);
+
+        Assert.Equal(Enumerable.Range(0, 5), Numbers);
+        Assert.Empty(A.Errors);
+    }
+
     private void Connect(string names)
     {
         foreach (var name in names)
@@ -119,4 +134,14 @@ public sealed class OwnConnectionTests : TwoNodes
         foreach (var ((from, to), pipe) in _pipes)
             pipe.Deliver(Network.Now, frame => Network.Nodes[to].Circuits.Receive(from, frame.Span));
     });
+
+    private sealed class UnclosableConnection : IPeerConnection
+    {
+        public void Send(ReadOnlyMemory<byte> frame)
+        {
+            // Every frame is lost.
+        }
+
+        public void RequestClose() => throw new IOException("The socket is gone.");
+    }
 }

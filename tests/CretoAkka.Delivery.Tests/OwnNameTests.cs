@@ -1,4 +1,6 @@
 using Akka.Actor;
+using CretoAkka.Circuits;
+using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Delivery.Tests;
 
@@ -37,5 +39,22 @@ public sealed class OwnNameTests : TwoNodes
 
         Assert.Equal([1], A.Received.Messages);
         Assert.Equal((A.Circuits.GetActor("a"), "a"), (own, PeerCircuits.PeerOf(own)?.Value));
+    }
+
+    [Fact]
+    public void A_reference_for_the_name_of_this_node_takes_commands_and_subscribers_once_the_node_is_a_peer()
+    {
+        Start();
+        var (own, subscriber) = (A.Circuits.GetActor("a"), new RecordingRef(A.System));
+        A.Circuits.AddPeer("a", A.Replica);
+
+        own.Tell(new FSMBase.SubscribeTransitionCallBack(subscriber));
+        Network.Settle();
+        own.Tell(new CircuitProtocol.ForceOpen("a"));
+        Network.Settle();
+
+        var transition = Assert.Single(subscriber.Messages.OfType<FSMBase.Transition<CircuitState>>());
+        Assert.Equal(CircuitState.Open, transition.To);
+        Assert.Empty(A.Received.Messages);
     }
 }

@@ -189,6 +189,18 @@ public sealed class SendAsyncTests : TwoNodes
         Assert.Equal(20_000, Stats.Ledger.Delivered);
     }
 
+    [Fact]
+    public void A_call_whose_token_is_already_cancelled_sends_nothing()
+    {
+        Start();
+
+        var send = A.Circuits.SendAsync("b", 1, cancellationToken: new(canceled: true)).AsTask();
+        Pass(0.1);
+
+        Assert.True(send.IsCanceled);
+        Assert.Empty(Numbers);
+    }
+
     private static async Task<string> RefusalOf(Task sending) =>
         (await Assert.ThrowsAsync<MessageRefusedException>(() => sending.WaitAsync(Patience))).Message;
 

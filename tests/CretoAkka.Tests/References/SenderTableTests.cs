@@ -50,6 +50,19 @@ public sealed class SenderTableTests : TestKit
     }
 
     [Fact]
+    public void A_forwarded_sender_that_sends_again_is_not_the_first_to_be_forgotten()
+    {
+        var (active, idle) = (TokenOf(Forwarded(1, isAsk: false)), TokenOf(Forwarded(2, isAsk: false)));
+
+        TokenOf(Forwarded(1, isAsk: false));
+        for (var i = 3UL; i <= SenderTable.MaxUnwatched + 1; i++)
+            TokenOf(Forwarded(i, isAsk: false));
+
+        Assert.NotNull(_table.ResolveRecipient(active));
+        Assert.Null(_table.ResolveRecipient(idle));
+    }
+
+    [Fact]
     public void A_forwarded_ask_is_forgotten_with_its_reply()
     {
         var token = TokenOf(Forwarded(7, isAsk: true));

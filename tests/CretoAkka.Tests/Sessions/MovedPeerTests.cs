@@ -4,7 +4,7 @@ using CretoAkka.Tests.Support.Virtual;
 
 namespace CretoAkka.Tests.Sessions;
 
-/// <summary>Answers from a peer's old address that arrive after the peer has moved.</summary>
+/// <summary>A peer moves to another address while the node at its old address still runs.</summary>
 [Trait("Decision", "D19")]
 public sealed class MovedPeerTests : VirtualNetworkTest
 {
@@ -30,5 +30,23 @@ public sealed class MovedPeerTests : VirtualNetworkTest
             "is other",
             Assert.Single(a.Warnings, warning => warning.Contains("other", StringComparison.Ordinal)),
             StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_peer_that_moves_back_does_not_get_an_unacknowledged_message_twice()
+    {
+        var (a, b) = Joined();
+        var c = Network.Start("c");
+        Network.Wire("b", "a").Loses = Network.Wire("c", "a").Loses = m => m is SessionProtocol.Acknowledged;
+        a.Circuits.Send(B, "vote");
+        Network.Pass(Ms(50));
+        a.Circuits.UpdatePeer(B, VirtualNode.AddressOf("c"));
+        Network.PassUntil(() => c.Received.Messages.Count > 0, Ms(3000));
+
+        a.Circuits.UpdatePeer(B, VirtualNode.AddressOf("b"));
+        Network.Pass(Ms(3000));
+
+        Assert.Equal(["vote"], b.Received.Messages);
+        Assert.Contains(a.Warnings, warning => warning.Contains("older process", StringComparison.Ordinal));
     }
 }
