@@ -23,7 +23,7 @@ internal class Dialect(int version)
     public virtual bool AllowsCredit => true;
 
     /// <inheritdoc cref="Core.Links.IPeerWay{TItem}.JoinsParts"/>
-    public virtual bool JoinsParts => true;
+    public bool JoinsParts => Version >= 2;
 
     /// <summary>Whether the peer can be a carrier or an end of a detour.</summary>
     public bool KnowsDetours => version >= DetoursVersion;

@@ -17,8 +17,6 @@ internal sealed class LegacyDialect(int version, PeerId peer, NodeContext node) 
 
     public override bool AllowsCredit => false;
 
-    public override bool JoinsParts => Version >= 2;
-
     public override SessionPolicy Agree(SessionPolicy own, int largest)
     {
         var maxWindow = node.Settings.Session.WindowMaxBytes == 0 ? DefaultMaxWindow : int.MaxValue;
