@@ -110,7 +110,8 @@ internal static class RecordCodec
     /// <summary>Creates the exception for a record that this replica cannot have written.</summary>
     public static InvalidDataException Damaged(DurableRecord record, string why) =>
         new(string.Create(
-            CultureInfo.InvariantCulture, $"the {record.Kind} record of place {record.Sequence} is damaged: {why}"));
+            CultureInfo.InvariantCulture,
+            $"the {record.Kind} record of sequence number {record.Sequence} is damaged: {why}"));
 
     private static DurableRecord Write(
         RecordKind kind, long sequence, Action<ByteWriter> content, int capacity = UsualBytes)

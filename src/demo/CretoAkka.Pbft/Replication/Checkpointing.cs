@@ -213,7 +213,7 @@ internal sealed class Checkpointing(Replica replica, Outbox outbox)
         if (!replica.Execution.State.TryRestore(content))
             throw new InvalidOperationException(string.Create(
                 CultureInfo.InvariantCulture,
-                $"the state that a quorum has at place {proof.Sequence} is not a snapshot of this store"));
+                $"the state that a quorum has at sequence number {proof.Sequence} is not a snapshot of this store"));
         var state = StateTree.Of(content);
         _checkpoints.Restart(proof.Sequence, state);
         replica.Log.Rewind(proof.Sequence);

@@ -22,7 +22,7 @@ internal static class ReplicaReadiness
         var (_, executed, elsewhere) when elsewhere - executed > ReplicaSettings.Default.CheckpointInterval =>
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"{name} has executed {executed} places, and others {elsewhere}. It is catching up."),
+                $"{name} is at sequence number {executed}, and others at {elsewhere}. It is catching up."),
         _ => null,
     };
 }

@@ -101,7 +101,7 @@ internal sealed class ReplicaDisk : IDisposable
         if (!DigestOf(read.Record).AsSpan().SequenceEqual(read.Digest))
             throw new InvalidDataException(string.Create(
                 CultureInfo.InvariantCulture,
-                $"its {read.Record.Kind} record of place {read.Record.Sequence} is damaged"));
+                $"its {read.Record.Kind} record of sequence number {read.Record.Sequence} is damaged"));
         return read.Record;
     }
 

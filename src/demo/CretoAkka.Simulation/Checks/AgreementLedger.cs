@@ -41,7 +41,7 @@ internal sealed class AgreementLedger
         var first = _order[what.Sequence].Batch;
         ViolationException.Unless(
             first == what.Batch, "I1",
-            $"{replica} executed {what.Batch} at place {what.Sequence}, where another executed {first}");
+            $"{replica} executed {what.Batch} at sequence number {what.Sequence}, where another executed {first}");
     }
 
     /// <summary>Records and checks one request of the batch that a correct replica executed last.</summary>
@@ -62,7 +62,7 @@ internal sealed class AgreementLedger
             return;
         ViolationException.Unless(
             _applied.TryAdd((what.Client, what.Timestamp), what.Sequence), "I3",
-            $"request {what.Timestamp} of {what.Client} took effect twice, at place {what.Sequence} again");
+            $"request {what.Timestamp} of {what.Client} took effect twice, at sequence number {what.Sequence} again");
     }
 
     /// <summary>Checks that correct replicas have the same state digest at a stable checkpoint.</summary>
@@ -73,6 +73,6 @@ internal sealed class AgreementLedger
         var first = _states[what.Sequence];
         ViolationException.Unless(
             first == what.State, "I1",
-            $"{replica} has state {what.State} after place {what.Sequence}, where another has {first}");
+            $"{replica} has state {what.State} after sequence number {what.Sequence}, where another has {first}");
     }
 }

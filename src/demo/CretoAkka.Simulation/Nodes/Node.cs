@@ -288,7 +288,7 @@ internal sealed class Node : Process, ILinkHost, IEndpoint
                 CarryOut(output);
         }
         var most = Replica!.OpenSlots;
-        ViolationException.Unless(most <= _world.Window, "I4", $"{Id} has {most} open places");
+        ViolationException.Unless(most <= _world.Window, "I4", $"{Id} has {most} open slots");
     }
 
     // One write covers all outputs that are queued by the time it completes.
@@ -359,7 +359,7 @@ internal sealed class Node : Process, ILinkHost, IEndpoint
                     _world.Ledger.CheckpointStable(Id, m);
                 break;
             case ReplicaOutput.StateInstalled m:
-                Say($"{Id} takes over the state after place {m.Sequence}");
+                Say($"{Id} takes over the state after sequence number {m.Sequence}");
                 _executed = m.Sequence;
                 _world.Ledger.Transfers++;
                 break;
@@ -414,7 +414,7 @@ internal sealed class Node : Process, ILinkHost, IEndpoint
             return;
         var last = Replica!.StableCheckpoint + _world.Window;
         ViolationException.Unless(
-            vote.Sequence <= last, "I4", $"{Id} votes for place {vote.Sequence}, beyond {last}");
+            vote.Sequence <= last, "I4", $"{Id} votes for sequence number {vote.Sequence}, beyond {last}");
     }
 
     private void Charge(string liar, ReplicaOutput.Rejected lie)

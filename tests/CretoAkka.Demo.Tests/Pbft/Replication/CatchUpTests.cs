@@ -107,7 +107,7 @@ public sealed class CatchUpTests : IDisposable
     public static TheoryData<string> Flaws =>
     [
         "too few", "one too many", "one twice", "a stranger",
-        "another place", "another view", "another request", "forged",
+        "another sequence number", "another view", "another request", "forged",
     ];
 
     [Theory, MemberData(nameof(Flaws))]
@@ -119,7 +119,7 @@ public sealed class CatchUpTests : IDisposable
         {
             "one twice" => good.Commits[1],
             "a stranger" => new(4, _bench.Commit("client-1", 1, request).Signature),
-            "another place" => new(3, _bench.Commit("node-4", 2, request).Signature),
+            "another sequence number" => new(3, _bench.Commit("node-4", 2, request).Signature),
             "another view" => new(3, _bench.Commit("node-4", 1, request, view: 1).Signature),
             "another request" => new(3, _bench.Commit("node-4", 1, _bench.Put("a", "2")).Signature),
             "forged" => new(3, _bench.Forge(new Commit("node-4", 0, 1, request.ComputeDigest())).Signature),

@@ -240,7 +240,7 @@ public sealed class LeavingTests : IDisposable
     [Theory]
     [InlineData("too few")]
     [InlineData("the primary's")]
-    [InlineData("another place")]
+    [InlineData("another sequence number")]
     [InlineData("beyond the window")]
     [InlineData("no checkpoint")]
     public void A_view_change_that_claims_what_it_cannot_prove_charges_its_signer(string flaw)
@@ -251,7 +251,7 @@ public sealed class LeavingTests : IDisposable
         {
             "too few" => good with { Prepares = [good.Prepares[0]] },
             "the primary's" => _bench.Prepared(1, request, 0, "node-1", "node-2"),
-            "another place" => good with { Sequence = 2 },
+            "another sequence number" => good with { Sequence = 2 },
             _ => _bench.Prepared(129, request),
         };
         var change = flaw == "no checkpoint"

@@ -82,7 +82,7 @@ public sealed class DurableReplicaTests : IAsyncLifetime
     public void A_record_that_no_quorum_has_signed_is_not_believed()
     {
         using (var first = Open(out _))
-            first.Next().Disk!.Write([new DurableRecord(RecordKind.Checkpoint, 64, Bytes.Of("64 places"u8))]);
+            first.Next().Disk!.Write([new DurableRecord(RecordKind.Checkpoint, 64, Bytes.Of("a state"u8))]);
 
         Assert.Throws<DiskException>(() => Open(out _));
     }

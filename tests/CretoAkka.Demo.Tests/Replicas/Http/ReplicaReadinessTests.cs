@@ -9,7 +9,8 @@ public sealed class ReplicaReadinessTests
     [Theory]
     [InlineData(ReplicaMode.Voting, 0, 0, null)]
     [InlineData(ReplicaMode.Voting, 100, 164, null)]
-    [InlineData(ReplicaMode.Voting, 100, 165, "node-1 has executed 100 places, and others 165. It is catching up.")]
+    [InlineData(
+        ReplicaMode.Voting, 100, 165, "node-1 is at sequence number 100, and others at 165. It is catching up.")]
     [InlineData(ReplicaMode.Voting, 165, 100, null)]
     [InlineData(
         ReplicaMode.Recovering, 100, 100,

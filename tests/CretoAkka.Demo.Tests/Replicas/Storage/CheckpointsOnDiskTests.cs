@@ -142,7 +142,7 @@ public sealed class CheckpointsOnDiskTests : IDisposable
 
             using var damaged = Open();
             var found = Assert.Throws<InvalidDataException>(damaged.Begin);
-            Assert.Equal("its Checkpoint record of place 64 is damaged", found.Message);
+            Assert.Equal("its Checkpoint record of sequence number 64 is damaged", found.Message);
             damaged.Dispose();
             System.IO.File.Delete(File);
         }

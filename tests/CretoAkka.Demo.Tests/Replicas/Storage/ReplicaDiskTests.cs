@@ -134,7 +134,9 @@ public sealed class ReplicaDiskTests : IDisposable
 
         Assert.Null(lost);
         Assert.EndsWith(
-            "record of place 7 is damaged", Assert.Throws<InvalidDataException>(disk.Begin).Message, Sentence);
+            "record of sequence number 7 is damaged",
+            Assert.Throws<InvalidDataException>(disk.Begin).Message,
+            Sentence);
     }
 
     [Theory]
