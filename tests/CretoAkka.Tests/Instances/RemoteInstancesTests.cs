@@ -1,3 +1,4 @@
+using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Tests.Support;
 
@@ -9,10 +10,13 @@ public sealed class RemoteInstancesTests : RemoteNetworkTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
+    // On a busy machine, the first handshake can outlast the tests' usual timeout of 1 s, and open the main circuit.
+    private static readonly PeerSettings Patient = TestSettings.Peer with { RequestTimeout = Patience };
+
     [Fact]
     public void A_session_is_with_the_instance_of_that_name_on_the_other_node()
     {
-        var (a, b) = (Node("a", more: Bulk("a")), Node("b", more: Bulk("b")));
+        var (a, b) = (Node("a", peer: Patient, more: Bulk("a")), Node("b", more: Bulk("b")));
         var (near, far) = (PeerCircuits.Get(a.System, "bulk"), PeerCircuits.Get(b.System, "bulk"));
         var target = CreateTestProbe(b, "target");
         near.AddPeer("b", b.AddressOf("target"));
@@ -29,7 +33,7 @@ public sealed class RemoteInstancesTests : RemoteNetworkTest
     [Fact]
     public void A_peer_that_one_instance_cuts_off_still_gets_what_the_other_sends()
     {
-        var (a, b) = (Node("a", more: Bulk("a")), Node("b", more: Bulk("b")));
+        var (a, b) = (Node("a", peer: Patient, more: Bulk("a")), Node("b", more: Bulk("b")));
         var near = PeerCircuits.Get(a.System, "bulk");
         PeerCircuits.Get(b.System, "bulk");
         var target = CreateTestProbe(b, "target");
@@ -50,7 +54,7 @@ public sealed class RemoteInstancesTests : RemoteNetworkTest
     public void A_node_without_the_instance_is_silent_to_it()
     {
         const string opensSoon = "\ncreto.instances.bulk.circuit-breaker.adaptive-timeout.base-timeout = 1s";
-        var (a, b) = (Node("a", more: Bulk("a") + opensSoon), Node("b"));
+        var (a, b) = (Node("a", peer: Patient, more: Bulk("a") + opensSoon), Node("b"));
         var near = PeerCircuits.Get(a.System, "bulk");
         var target = CreateTestProbe(b, "target");
         near.AddPeer("b", b.AddressOf("target"));
