@@ -10,7 +10,7 @@ internal sealed class ShellLine(string line, bool isOfTutorial = false)
 {
     private static readonly string[] RunOptions = ["-c", "Release", "--project"];
     private static readonly string[] TestOptions =
-        ["-c", "Release", "-m:1", "--filter", "--logger", "\"console;verbosity=detailed\""];
+        ["-c", "Release", "-m:1", "--filter", "--logger", "\"console;verbosity=detailed\"", "--collect", "Code", "Coverage"];
     private static readonly string[] FormatWords = ["--diagnostics", "RS0016", "--no-restore"];
     private static readonly string[] Others = ["printf", "cd", "git"];
 
