@@ -217,7 +217,7 @@ internal sealed class Checkpointing(Replica replica, Outbox outbox)
         var state = StateTree.Of(content);
         _checkpoints.Restart(proof.Sequence, state);
         replica.Log.Rewind(proof.Sequence);
-        replica.Requests.Pending.DropExecuted(replica.Execution.State.Clients.LastTimestamp);
+        replica.Requests.Pending.DropExecuted(replica.LastTimestampOf);
         outbox.Emit(new ReplicaOutput.StateInstalled(proof.Sequence));
         Stabilize(proof, state);
         replica.Execution.ExecuteReady();

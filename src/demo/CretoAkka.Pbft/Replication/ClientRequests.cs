@@ -18,7 +18,7 @@ internal sealed class ClientRequests(Replica replica, Outbox outbox)
 
     public void OnRequest(SignedMessage signed, Request request)
     {
-        var executed = replica.Execution.State.Clients.LastTimestamp(request.Sender);
+        var executed = replica.LastTimestampOf(request.Sender);
         if (request.Timestamp < executed)
             outbox.Reject(signed, RejectReason.StaleRequest);
         else if (request.Timestamp == executed)
@@ -67,7 +67,7 @@ internal sealed class ClientRequests(Replica replica, Outbox outbox)
 
     public void Know(SignedMessage signed, Request request)
     {
-        if (request.Timestamp <= replica.Execution.State.Clients.LastTimestamp(request.Sender))
+        if (request.Timestamp <= replica.LastTimestampOf(request.Sender))
             return;
         Pending.Add(signed, request);
         Pending.Assigned(request.Sender, request.Timestamp);

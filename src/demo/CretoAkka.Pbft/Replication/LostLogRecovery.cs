@@ -9,7 +9,7 @@ namespace CretoAkka.Pbft.Replication;
 internal sealed class LostLogRecovery(Replica replica, Outbox outbox)
 {
     private RecoveryProgress? _recovery;
-    private bool _saysRecovering;
+    private bool _isPersisted;
 
     public ReplicaMode Mode => _recovery is null ? ReplicaMode.Voting : ReplicaMode.Recovering;
 
@@ -27,9 +27,9 @@ internal sealed class LostLogRecovery(Replica replica, Outbox outbox)
     // Persist this first: a replica that crashes during recovery must not restart as if it had never voted.
     public void RecordRecovery()
     {
-        if (_saysRecovering || _recovery is null)
+        if (_isPersisted || _recovery is null)
             return;
-        _saysRecovering = true;
+        _isPersisted = true;
         outbox.Persist(RecordCodec.Recovery(recovering: true, _recovery.Target));
     }
 

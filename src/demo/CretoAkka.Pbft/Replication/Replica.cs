@@ -50,6 +50,7 @@ public sealed class Replica
         Marks = new(group, settings);
         Log = new(group, Marks.Window);
         _outbox = new(signer, group.Size, settings.MaxAnswersPerInterval);
+        // The parts read the properties above while they are created.
         Requests = new(this, _outbox);
         Execution = new(this, _outbox, store);
         Checkpoints = new(this, _outbox);
@@ -134,7 +135,7 @@ public sealed class Replica
     internal Watermarks Marks { get; }
     internal SlotLog Log { get; }
 
-    // The jobs around the three phases. Each part owns its state, and reaches the other parts through the replica.
+    // The jobs around the three phases. The parts reach each other through the replica.
     internal ClientRequests Requests { get; }
     internal Execution Execution { get; }
     internal Checkpointing Checkpoints { get; }

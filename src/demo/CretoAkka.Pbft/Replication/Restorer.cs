@@ -106,7 +106,8 @@ internal sealed class Restorer(Replica replica)
             replica.Requests.Know(request, (Request)request.Message);
     }
 
-    // Recreates the same votes that were sent, or were about to be sent, before the restart.
+    // Recreates the same votes that were sent, or were about to be sent, before the restart. The first step discards
+    // these outputs, so peers get the votes by retransmission.
     private void CastAgain()
     {
         if (replica.Mode != ReplicaMode.Voting || !replica.InView)
@@ -118,6 +119,6 @@ internal sealed class Restorer(Replica replica)
                 replica.Cast(slot.Commits, new Commit(replica.Id, replica.View, slot.Sequence, slot.Batch.Digest));
         }
 
-        replica.Retransmission.ResendUpTo(replica.Log.Last);
+        replica.Retransmission.AllowResendUpTo(replica.Log.Last);
     }
 }

@@ -14,7 +14,7 @@ internal sealed class Retransmission(Replica replica, Outbox outbox)
     private SignedMessage? _oldestAtStatus;
 
     // Lets the votes up to this sequence number be resent without waiting for the next STATUS.
-    public void ResendUpTo(long sequence) => _openAtStatus = sequence;
+    public void AllowResendUpTo(long sequence) => _openAtStatus = sequence;
 
     public void OnTick(TimeSpan now)
     {

@@ -214,7 +214,7 @@ internal sealed class ViewChanger(Replica replica, Outbox outbox)
         replica.Requests.ProposeWaiting();
         replica.Requests.RelayPending();
         // We dropped this view's messages until we entered it. A STATUS makes the peers resend them.
-        replica.Retransmission.ResendUpTo(replica.Reproposals.Plan.Last);
+        replica.Retransmission.AllowResendUpTo(replica.Reproposals.Plan.Last);
         outbox.Broadcast(outbox.Sign(replica.Retransmission.OwnStatus()));
     }
 

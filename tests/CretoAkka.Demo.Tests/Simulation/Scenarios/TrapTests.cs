@@ -22,7 +22,7 @@ public sealed class TrapTests(ITestOutputHelper output)
         },
         {
             "one-answers-recovery",
-            new("who has a state again asks no more", "CretoAkka.Pbft/Replication/LostLogRecovery.cs",
+            new("recovery stops asking after a transfer", "CretoAkka.Pbft/Replication/LostLogRecovery.cs",
                 "{ Target: null } recovery)", "{ Target: null } recovery && replica.Executed == 0)")
         },
         {
