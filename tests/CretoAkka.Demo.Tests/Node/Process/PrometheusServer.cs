@@ -47,8 +47,7 @@ internal sealed class PrometheusServer : IAsyncDisposable
     /// <summary>Returns the path of a file in docs/monitoring.</summary>
     public static string Of(string file) => WorkingCopy.PathOf($"docs/monitoring/{file}");
 
-    public async Task ReadyAsync() => await Await.ThatAsync(
-        () => !_process.HasExited && IsReadyAsync().Result, "Prometheus is ready");
+    public Task ReadyAsync() => _process.ThatAsync(() => IsReadyAsync().Result, "gets ready");
 
     /// <summary>Counts the series that a query returns now.</summary>
     public async Task<int> CountAsync(string query)
