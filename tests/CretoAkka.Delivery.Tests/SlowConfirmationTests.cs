@@ -219,6 +219,22 @@ public sealed class SlowConfirmationTests : TwoNodes
     }
 
     [Fact]
+    public void A_substitutable_message_probes_its_peer_in_the_second_outage_too()
+    {
+        for (var outage = 1; outage <= 2; outage++)
+        {
+            Send(0, 1);
+            Network.PassUntil(() => State == CircuitState.Open, Seconds(10));
+            Confirm(1, static _ => false);
+
+            Send(1, 5, new() { Substitutable = true });
+
+            var expected = 5 * outage;
+            Network.PassUntil(() => Stats.Ledger.Delivered == expected, Seconds(5), () => Confirm(5, static _ => true));
+        }
+    }
+
+    [Fact]
     public void A_silent_target_is_not_probed_with_a_message_for_another_peer()
     {
         A.Circuits.AddPeer("c", VirtualNode.AddressOf("c"));
