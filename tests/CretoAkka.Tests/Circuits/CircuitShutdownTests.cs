@@ -1,0 +1,25 @@
+using Akka.Actor;
+using CretoAkka.Channels;
+using CretoAkka.Tests.Support.Virtual;
+
+namespace CretoAkka.Tests.Circuits;
+
+public sealed class CircuitShutdownTests : VirtualNetworkTest
+{
+    [Fact]
+    public void The_flush_of_a_circuit_waits_for_the_last_reply_to_a_client_and_no_longer()
+    {
+        var (server, client) = (Network.Start("a"), Network.Start("b"));
+        SetLatency(Ms(10));
+        client.Circuits.AddPeer(A, VirtualNode.AddressOf("a"));
+        client.Circuits.GetActor(A).Tell("request", client.Replica);
+        Network.Pass(Ms(300));
+        var flush = new RecordingRef(server.System);
+
+        Assert.Single(server.Received.Senders).Tell("reply");
+        server.Circuits.Find(B)!.Peer.Actor.Tell(new ShutdownFlush.Begin(Seconds(5)), flush);
+        Network.PassUntil(() => flush.Messages.Count == 1, Ms(500));
+
+        Assert.Equal(["reply"], client.Received.Messages);
+    }
+}
