@@ -1,5 +1,7 @@
 using Akka.Actor;
 using CretoAkka.Channels;
+using CretoAkka.Circuits;
+using CretoAkka.Peers;
 using CretoAkka.Tests.Support.Virtual;
 
 namespace CretoAkka.Tests.Circuits;
@@ -21,5 +23,25 @@ public sealed class CircuitShutdownTests : VirtualNetworkTest
         Network.PassUntil(() => flush.Messages.Count == 1, Ms(500));
 
         Assert.Equal(["reply"], client.Received.Messages);
+    }
+
+    [Fact]
+    public void The_flush_of_a_circuit_waits_for_a_first_message_whose_peer_is_still_being_added()
+    {
+        var (a, b) = (Network.Start("a"), Network.Start("b"));
+        SetLatency(Ms(10));
+        a.Circuits.AddPeer(B);
+        Network.Settle();
+        var flush = new RecordingRef(a.System);
+
+        // Keep the supervisor busy, so that the message reaches the circuit before the address does.
+        for (var i = 0; i < 200; i++)
+            a.Circuits.Supervisor.Tell(new CircuitProtocol.GetState("c"));
+        a.Circuits.Supervisor.Tell(new PeerProtocol.AddPeer(B, VirtualNode.AddressOf("b")));
+        a.Circuits.GetActor(B).Tell("first");
+        a.Circuits.Find(B)!.Peer.Actor.Tell(new ShutdownFlush.Begin(Seconds(5)), flush);
+        Network.PassUntil(() => flush.Messages.Count == 1, Ms(500));
+
+        Assert.Equal(["first"], b.Received.Messages);
     }
 }
