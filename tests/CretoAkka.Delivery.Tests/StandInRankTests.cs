@@ -1,0 +1,42 @@
+namespace CretoAkka.Delivery.Tests;
+
+/// <summary>Equal peers are ordered by name, so c comes before b only if it is healthier.</summary>
+[Trait("Decision", "D16")]
+public sealed class StandInRankTests : CallingNode
+{
+    private IReadOnlyList<PeerId> Ranked => A.Circuits.SelectAlternatives("failed", ["b", "c"]);
+
+    [Fact]
+    public void Peers_without_calls_are_ranked_by_their_pings()
+    {
+        Start(nodes: "abc", roundTrip: 0.1);
+        Pass(2.5);
+
+        Assert.Equal(["c", "b"], Ranked);
+    }
+
+    [Fact]
+    public void The_fastest_kind_of_call_ranks_a_peer_whatever_its_pings_take()
+    {
+        Network.Wire("a", "c").Latency = Seconds(0.03);
+        Start(nodes: "abc");
+
+        Answer(3, seconds: 0.3, new() { Kind = "scan" }, "c");
+        Answer(3, seconds: 0.04, new() { Kind = "read" }, "c");
+        Answer(6, seconds: 0.15, new() { Kind = "read" }, "b");
+
+        Assert.Equal(["c", "b"], Ranked);
+    }
+
+    [Fact]
+    public void Of_two_equally_fast_peers_the_one_that_answered_last_comes_first()
+    {
+        Start(nodes: "a");
+
+        Answer(1, peer: "b");
+        Pass(10);
+        Answer(1, peer: "c");
+
+        Assert.Equal(["c", "b"], Ranked);
+    }
+}
