@@ -19,6 +19,7 @@ internal sealed class SettingsSource(ExtendedActorSystem system, CretoSettings? 
     /// <exception cref="CretoConfigurationException">The settings are invalid.</exception>
     public CretoSettings Read()
     {
+        ListedNode.RefuseSettingsInCode(system, inCode);
         var isCode = inCode is not null && instance.Length == 0;
         var settings = isCode ? Built() : Configured();
         var origin = isCode ? ConfigurationOrigin.Code : ConfigurationOrigin.Unknown;

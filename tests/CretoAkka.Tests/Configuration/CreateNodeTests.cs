@@ -24,6 +24,7 @@ public sealed class CreateNodeTests
         using var b = _group.CreateNode("b");
         b.ActorOf(Props.Create(() => new NameOfSender()), "replica");
 
+        Assert.NotNull(PeerCircuits.Find(b));
         Assert.Equal("a", await PeerCircuits.Get(a).GetActor("b").Ask<string>("who", Await.Limit));
     }
 

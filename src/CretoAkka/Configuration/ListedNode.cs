@@ -1,8 +1,7 @@
 using Akka.Actor;
 using Akka.Actor.Setup;
-using CretoAkka.Configuration;
 
-namespace CretoAkka;
+namespace CretoAkka.Configuration;
 
 /// <summary>Starts a node at the address that the list of peers has for it.</summary>
 internal static class ListedNode
@@ -11,16 +10,16 @@ internal static class ListedNode
     private const string Peers = "creto.circuit-breaker.peers";
     private const string Tcp = "akka.remote.dot-netty.tcp";
 
+    // The circuits depend on the configuration, so the configuration starts them by name, as akka.extensions does.
+    private const string Extension = "CretoAkka.PeerCircuitsProvider, CretoAkka";
+
     /// <inheritdoc cref="CretoConfiguration.CreateNode"/>
     public static ActorSystem Create(CretoConfiguration shared, string name, Setup[] setups)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         ArgumentNullException.ThrowIfNull(setups);
-        if (setups.Any(setup => setup is BootstrapSetup or PeerCircuitsSetup { Settings: not null }))
-            throw new ArgumentException(
-                "A BootstrapSetup or PeerCircuitsSetup.Settings would replace this configuration. Add those settings "
-                + "with WithConfig or WithText instead.",
-                nameof(setups));
+        if (setups.Any(setup => setup is BootstrapSetup))
+            throw Replaces("A BootstrapSetup");
         var named = shared.WithDefault(Node, name);
         var listed = AddressOf(name, named.ToSettings());
         var own = ListeningAt(listed, named);
@@ -34,7 +33,7 @@ internal static class ListedNode
                 throw Refusal(
                     $"{Peers}.{name}.address", $"{listed}",
                     $"{actual}, the address that the section akka gives this node. Correct one of the two");
-            PeerCircuits.Get(system);
+            system.RegisterExtension((IExtensionId)Activator.CreateInstance(Type.GetType(Extension)!)!);
             return system;
         }
         catch
@@ -42,6 +41,13 @@ internal static class ListedNode
             system.Dispose();
             throw;
         }
+    }
+
+    /// <summary>Throws if the node has taken its address from a configuration that the setup would replace.</summary>
+    public static void RefuseSettingsInCode(ActorSystem system, CretoSettings? settings)
+    {
+        if (settings is not null && system.Settings.Setup.Get<Name>().HasValue)
+            throw Replaces("PeerCircuitsSetup.Settings");
     }
 
     /// <summary>Gives reloaded settings the name that the node was created with, unless they have a name.</summary>
@@ -76,6 +82,10 @@ internal static class ListedNode
             ? listening.WithDefault($"{Tcp}.public-hostname", host)
             : listening;
     }
+
+    private static ArgumentException Replaces(string setup, string parameter = "setups") => new(
+        $"{setup} would replace this configuration. Add those settings with WithConfig or WithText instead.",
+        parameter);
 
     private static CretoConfigurationException Refusal(string key, string value, string expected) =>
         new(ConfigurationProblem.OfValue(new(nameof(CretoConfiguration.CreateNode)), key, value, expected));
