@@ -25,7 +25,7 @@ public sealed class UseTests(PackageFeed feed)
         await using var one = Command.StartDotNet(folder, "run", "--no-build");
         await using var two = Command.StartDotNet(folder, "run", "--no-build", "node-2.conf");
 
-        await one.SaysAsync(" INF] PeerCircuits "); // The log level and the source.
+        await one.SaysAsync(" INF] remoting "); // The log level and the source.
         await one.SaysAsync(" INF] host: Application started");
         await one.SaysAsync("node-2 votes for ");
         await two.SaysAsync("node-1 votes for ");
