@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using CretoAkka.Core.Circuits;
 using CretoAkka.Metrics;
 using CretoAkka.Peers;
 using static CretoAkka.Circuits.CircuitProtocol;
@@ -138,6 +139,50 @@ public sealed class CircuitMessageTests : TwoNodes
         Pass(2);
 
         Assert.Equal(Enumerable.Range(0, 3000), A.Received.Messages.Cast<int>());
+    }
+
+    [Fact]
+    public void A_backlog_moves_to_a_new_stand_in_before_an_overdue_end_of_the_grace_period_drops_it()
+    {
+        Network.Start("a", hocon: "creto.circuit-breaker.fallback { max-queue-size = 8, grace-period = 1s }");
+        A.Circuits.AddPeer("b", VirtualNode.AddressOf("b"));
+        Send(0, 20, new() { Substitutable = true });
+        Network.PassUntil(() => State == CircuitState.Open, Seconds(60));
+        A.IsPaused = true;
+        Pass(2);
+
+        A.Circuits.AddPeer("c", A.Replica);
+        A.IsPaused = false;
+        Pass(1);
+
+        Assert.Equal(Enumerable.Range(0, 20), A.Received.Messages.Cast<int>());
+    }
+
+    [Fact]
+    public void An_exception_from_the_target_of_SendAsync_is_logged()
+    {
+        var failure = new IOException();
+        Network.Start("a").Circuits.AddPeer("b", new RecordingRef(A.System, _ => throw failure));
+
+        _ = A.Circuits.SendAsync("b", 1).AsTask();
+        Network.Settle();
+
+        Assert.Contains(A.Warnings, warning => warning.Contains(failure.Message, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(118)]
+    [InlineData(119)]
+    [InlineData(256)]
+    public void The_actor_of_a_circuit_has_at_most_120_characters_of_the_escaped_peer_name(int letters)
+    {
+        var peer = new string('x', letters).PadRight(PeerId.MaxLength, '/');
+        Network.Start("a").Circuits.AddPeer(peer, A.Replica);
+
+        A.Circuits.Send(peer, 1);
+        Network.Settle();
+
+        Assert.Matches("^circuit-x{118,120}-1$", Assert.Single(A.Received.Senders).Path.Name);
     }
 
     private sealed class Exporter : ICircuitMetrics, IPeerMetrics

@@ -277,6 +277,75 @@ public sealed class HeldMessageTests : TwoNodes
         Assert.Same(job, Assert.Single(local.Messages));
     }
 
+    [Fact]
+    public void A_SendAsync_to_a_quiet_local_peer_goes_on_when_the_held_jobs_have_left()
+    {
+        Network.Start("a", hocon: Fallback("max-queue-size = 4")).Circuits.AddPeer("b", new RecordingRef(A.System));
+        A.Circuits.ForceOpen("b");
+        Repeat(4, i => A.Circuits.Send("b", i, AnyPeer));
+        _ = A.Circuits.SendAsync("b", 4, AnyPeer).AsTask();
+        Network.Settle();
+
+        A.Circuits.AddPeer("c", A.Replica);
+        Pass(2);
+
+        Assert.Equal(Enumerable.Range(0, 5), A.Received.Messages.Cast<int>().Order());
+    }
+
+    [Fact]
+    public void A_steady_stream_of_jobs_does_not_keep_a_vote_from_expiring()
+    {
+        StartOpen();
+        A.Circuits.Relay("b", 1, new() { Expiry = Seconds(0.5) });
+
+        for (var i = 0; i < 4; i++, Pass(0.3))
+            Send(i, 1, AnyPeer);
+
+        Assert.Equal(1, Held.Ledger.Expired);
+    }
+
+    [Fact]
+    public void A_backlog_that_joins_held_jobs_reaches_a_new_stand_in_promptly_and_whole()
+    {
+        Network.Start("a", hocon: Fallback("max-queue-size = 4")).Circuits.AddPeer("b", VirtualNode.AddressOf("b"));
+        Send(0, 4, AnyPeer);
+        A.Circuits.ForceOpen("b");
+        Send(4, 4, AnyPeer);
+        Assert.Equal((4, 4), (Stats.Queued, Held.Queued));
+
+        A.Circuits.AddPeer("c", A.Replica);
+        Pass(0.5);
+
+        Assert.Equal(Enumerable.Range(0, 8), A.Received.Messages.Cast<int>().Order());
+    }
+
+    [Fact]
+    public void A_refused_message_does_not_delay_the_votes_that_return_to_its_peer()
+    {
+        StartOpen("max-queue-bytes = 256KiB");
+        Repeat(24, _ => A.Circuits.Relay("b", Part));
+        A.Circuits.Reset("b");
+        Network.Settle();
+
+        Repeat(24, _ => A.Circuits.Send("b", new byte[300_000]));
+        Pass(0.3);
+
+        Assert.Equal((24, 24), (Stats.Ledger.Refused, B.Received.Messages.Count));
+    }
+
+    [Fact]
+    public void A_broadcast_job_is_serialized_once_however_many_peers_it_is_held_for()
+    {
+        StartOpen(nodes: "abc");
+        var job = new CountingJob();
+        Offer(new CountingJob(), AnyPeer); // The first message of a type is also checked.
+
+        A.Circuits.Broadcast(job, AnyPeer);
+        Network.Settle();
+
+        Assert.Equal((3, 1), (Held.Queued, job.Reads));
+    }
+
     private static string Fallback(string limits) => $"creto.circuit-breaker.fallback {{ {limits} }}\n";
 
     private void StartOpen(string limits = "", string nodes = "ab")
@@ -314,6 +383,13 @@ public sealed class HeldMessageTests : TwoNodes
     public sealed record Unwritable(Action Work)
     {
         public string Result => throw new InvalidOperationException($"{Work.Method.Name} has not run.");
+    }
+
+    public sealed class CountingJob
+    {
+        public int Number => ++Reads;
+
+        internal int Reads { get; private set; }
     }
 
     public sealed record Payment(int Amount)

@@ -219,6 +219,20 @@ public sealed class SlowConfirmationTests : TwoNodes
     }
 
     [Fact]
+    public void A_message_that_is_already_held_leaves_as_a_probe_when_the_circuit_opens_again()
+    {
+        Send(0, 1);
+        Network.PassUntil(() => State == CircuitState.HalfOpen, Seconds(5));
+        Send(1, 1, new() { Substitutable = true });
+        Assert.Equal(1, A.Circuits.GetHeldMessages().Queued);
+
+        Network.PassUntil(() => State == CircuitState.Open, Seconds(5));
+        Pass(0.05);
+
+        Assert.Equal(2, _got.Count);
+    }
+
+    [Fact]
     public void A_substitutable_message_probes_its_peer_in_the_second_outage_too()
     {
         for (var outage = 1; outage <= 2; outage++)

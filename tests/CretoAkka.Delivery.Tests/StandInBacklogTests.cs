@@ -94,6 +94,45 @@ public sealed class StandInBacklogTests : TwoNodes
         Assert.Equal(atSlower, Network.Nodes["d"].Received.Messages.Count);
     }
 
+    [Fact]
+    public void Held_messages_do_not_return_to_a_peer_whose_share_of_forwarded_messages_is_full()
+    {
+        StartWithBacklog(10);
+        Send(0, 10, AnyPeer);
+        Pass(1.1);
+        A.Circuits.ForceOpen("c");
+        A.Circuits.Send("c", 10, AnyPeer);
+        Network.Settle();
+
+        A.Circuits.Reset("c");
+        Pass(0.1);
+
+        Assert.Equal(1, Held);
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Messages_that_wait_for_a_healthy_stand_in_may_exceed_the_default_byte_limit_of_a_queue()
+    {
+        Start(
+            """
+            creto.session.window.messages = 4
+            creto.circuit-breaker.fallback { max-queue-size = 40, max-total-bytes = 256MiB }
+            """,
+            "abc");
+        A.Circuits.ForceOpen("b");
+        for (var i = 0; i < 14; i++)
+            A.Circuits.Send("c", i);
+        Network.Settle();
+        var part = new byte[4_000_000];
+
+        for (var i = 0; i < 17; i++)
+            A.Circuits.Send("b", part, AnyPeer);
+        Network.Settle();
+
+        Assert.Equal(17, Held);
+    }
+
     // Four messages fill the window of c, and the others wait behind them.
     private void StartWithBacklog(int waiting, int bytes = 1, string nodes = "abc")
     {

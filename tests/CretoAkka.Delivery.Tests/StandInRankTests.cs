@@ -39,4 +39,21 @@ public sealed class StandInRankTests : CallingNode
 
         Assert.Equal(["c", "b"], Ranked);
     }
+
+    [Fact]
+    public void Among_many_peers_a_burst_finds_a_new_stand_in_after_a_few_messages()
+    {
+        var failed = new RecordingRef(Network.Start("a").System);
+        foreach (var peer in "bcdefghijklmnopq")
+        {
+            A.Circuits.AddPeer($"{peer}", failed);
+            A.Circuits.ForceOpen($"{peer}");
+        }
+        Send(0, 1, new() { Substitutable = true });
+
+        A.Circuits.AddPeer("new", A.Replica);
+        Send(1, 10, new() { Substitutable = true });
+
+        Assert.InRange(A.Received.Messages.Count, 8, 11);
+    }
 }

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Delivery.Tests;
@@ -59,6 +60,60 @@ public sealed class SubstitutableProbeTests : TwoNodes
         SendFor(seconds: 30);
 
         Assert.Empty(_own.Messages);
+    }
+
+    [Fact]
+    public void Messages_and_Asks_outside_a_call_are_held_while_calls_may_still_probe_the_peer()
+    {
+        A.Circuits.DeclareTraits<int>(_ => new() { Substitutable = true });
+        A.Circuits.ForceOpen("c");
+        A.Circuits.Reset("b");
+        for (var i = 0; i < 5 && A.Circuits.TryAcquire("b", out var permit); i++)
+            A.Circuits.Complete(permit, Calls.Outcome.Failure);
+        Network.PassUntil(() => State == CircuitState.HalfOpen, Seconds(10));
+
+        _ = A.Circuits.GetActor("b").Ask<int>(1);
+        Send(2, 1);
+
+        Assert.Empty(_own.Messages);
+        Assert.Equal((CircuitState.HalfOpen, 2), (State, A.Circuits.GetHeldMessages().Queued));
+    }
+
+    [Fact]
+    public void A_held_message_probes_its_peer_although_an_older_message_waits_for_another_peer()
+    {
+        A.Circuits.ForceOpen("c");
+        SendFor(seconds: 1, to: "c");
+        Send(100, 1, new() { Substitutable = true });
+
+        Network.PassUntil(() => _own.Messages.Count > 0, Seconds(15));
+
+        Assert.Equal([100], _own.Messages);
+    }
+
+    [Fact]
+    public void A_peer_that_was_removed_during_its_probe_does_not_stay_in_memory()
+    {
+        A.Circuits.ForceOpen("b");
+        A.Circuits.ForceOpen("c");
+
+        var first = ProbeAndRemove("d");
+        ProbeAndRemove("e");
+        GC.Collect();
+
+        Assert.False(first.IsAlive);
+
+        WeakReference ProbeAndRemove(string peer)
+        {
+            var target = new RecordingRef(A.System);
+            A.Circuits.AddPeer(peer, target);
+            Trip(peer);
+            Network.Settle();
+            A.Circuits.Send(peer, 1, new() { Substitutable = true });
+            Network.PassUntil(() => target.Messages.Count > 0, Seconds(15));
+            A.Circuits.RemovePeer(peer);
+            return new(target);
+        }
     }
 
     private void AssertEachArrivedOnce() =>

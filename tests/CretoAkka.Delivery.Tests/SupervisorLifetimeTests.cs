@@ -42,4 +42,20 @@ public sealed class SupervisorLifetimeTests : TwoNodes
         Assert.Empty(billing.Received.Messages);
         Assert.Contains("billing", Assert.Single(billing.Warnings), StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void No_latency_timer_outlives_the_supervisor_after_a_peer_got_a_shorter_timeout()
+    {
+        Network.Start("a", hocon: "creto.circuit-breaker.adaptive-timeout.min-timeout = 1s").Circuits.AddPeer("b");
+        Network.Settle();
+        A.Circuits.UpdateSettings(
+            "b", A.Circuits.GetSettings("b") with { AdaptiveTimeout = null, RequestTimeout = Seconds(0.01) });
+        Network.Settle();
+
+        A.System.Stop(A.Circuits.Supervisor);
+        Network.Settle();
+        Pass(1);
+
+        Assert.Empty(A.DeadLetters.Messages);
+    }
 }

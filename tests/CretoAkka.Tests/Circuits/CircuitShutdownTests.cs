@@ -44,4 +44,19 @@ public sealed class CircuitShutdownTests : VirtualNetworkTest
 
         Assert.Equal(["first"], b.Received.Messages);
     }
+
+    [Fact]
+    public void The_backlog_of_a_circuit_that_opens_during_the_flush_reaches_a_stand_in()
+    {
+        var a = Network.Start("a");
+        a.Circuits.AddPeer(B, VirtualNode.AddressOf("b"));
+        a.Circuits.AddPeer("c", a.Replica);
+        a.Circuits.Send(B, "job", new() { Substitutable = true });
+        var flush = new RecordingRef(a.System);
+
+        a.Circuits.Supervisor.Tell(new ShutdownFlush.Begin(Seconds(60)), flush);
+        Network.PassUntil(() => flush.Messages.Count == 1, Seconds(60));
+
+        Assert.Equal(["job"], a.Received.Messages);
+    }
 }

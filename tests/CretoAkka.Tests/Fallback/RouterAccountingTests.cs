@@ -1,5 +1,6 @@
 using Akka.Actor;
 using CretoAkka.Channels;
+using CretoAkka.Configuration;
 using CretoAkka.Metrics;
 using CretoAkka.Tests.Support.Virtual;
 
@@ -37,6 +38,24 @@ public sealed class RouterAccountingTests : VirtualNetworkTest
         var counts = Circuits.Find(B)!.MetricsSnapshot().Fallbacks;
         Assert.Equal(
             (3L, 2L, 1L), (counts[FallbackKind.Queued], counts[FallbackKind.Forwarded], counts[FallbackKind.Relayed]));
+    }
+
+    [Fact]
+    public void A_node_with_little_memory_keeps_many_small_held_messages_only_for_a_short_pause()
+    {
+        var settings = CretoConfiguration.Reference.ToSettings();
+        var small = Network.Start("d", settings with { Fallback = settings.Fallback with { MemoryBytes = 200_000 } });
+        small.Circuits.AddPeer(B, small.Replica);
+        small.Circuits.ForceOpen(B);
+        Network.Pass(Seconds(3)); // The pause counts from the first held message, not from the start of the node.
+
+        for (var i = 0; i < 100; i++)
+            small.Circuits.Send(B, i, AnyPeer);
+        Network.Pass(Seconds(4.5));
+        Assert.Equal(100, small.Circuits.GetHeldMessages().Queued);
+        Network.Pass(Seconds(1));
+
+        Assert.InRange(small.Circuits.GetHeldMessages().Ledger.Overflowed, 1, 99);
     }
 
     [Fact]
