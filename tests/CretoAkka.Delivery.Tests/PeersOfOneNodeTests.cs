@@ -127,6 +127,20 @@ public sealed class PeersOfOneNodeTests : TwoNodes
         Assert.Contains("GetActor(peer, path)", warning, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void After_one_peer_is_removed_the_messages_of_its_node_come_from_the_remaining_peer()
+    {
+        StartReceiver();
+        StartSender();
+        A.Circuits.RemovePeer("votes");
+
+        B.Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
+        B.Circuits.Send("a", 1);
+        Pass(1);
+
+        Assert.Equal("log", PeerCircuits.PeerOf(Assert.Single(A.Received.Senders))?.Value);
+    }
+
     private static string AddressOf(string actor) =>
         VirtualNode.AddressOf("b").Replace("replica", actor, StringComparison.Ordinal);
 

@@ -656,6 +656,22 @@ public sealed class QueueLimitTests : TwoNodes
         Assert.Equal((0, 30), (Stats.Queued, Stats.Outstanding));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void SendAsync_measures_a_message_for_a_peer_without_a_session_only_if_it_must_be_queued(bool isOpen)
+    {
+        Start("creto.session.enabled = off");
+        if (isOpen)
+            A.Circuits.ForceOpen("b");
+        var message = new ObservedMessage();
+
+        var send = A.Circuits.SendAsync("b", message).AsTask();
+        Network.Settle();
+
+        Assert.Equal((true, isOpen), (send.IsCompletedSuccessfully, message.Reads > 0));
+    }
+
     private static string Total(int megabytes) =>
         FormattableString.Invariant($"creto.circuit-breaker.fallback.max-total-bytes = {megabytes}MB");
 
@@ -682,5 +698,12 @@ public sealed class QueueLimitTests : TwoNodes
         for (var i = 0; i < count; i++)
             A.Circuits.Send(to, new byte[1_000_000], traits);
         Network.Settle();
+    }
+
+    public sealed class ObservedMessage
+    {
+        public int Number => ++Reads;
+
+        internal int Reads { get; private set; }
     }
 }

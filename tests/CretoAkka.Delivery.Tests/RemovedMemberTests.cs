@@ -52,4 +52,19 @@ public sealed class RemovedMemberTests : ThreeMembers
 
         Assert.Empty(A.Circuits.GetPeers());
     }
+
+    [Fact]
+    public void After_a_thousand_other_removals_only_a_removed_member_is_still_remembered()
+    {
+        Network.Start("a", hocon: Members);
+        foreach (var peer in Enumerable.Range(0, 1010).Select(i => $"other-{i}").Prepend("b"))
+        {
+            A.Circuits.AddPeer(peer);
+            A.Circuits.RemovePeer(peer);
+        }
+
+        A.Circuits.SetMembership(2, ["a", "b", "other-0", "other-1009"]);
+
+        Assert.Equal(["b", "other-1009"], A.Circuits.GetQuorum().Missing);
+    }
 }

@@ -35,4 +35,44 @@ public sealed class WatchTests : TwoNodes
         Pass(1);
         Assert.NotEmpty(B.Received.Messages);
     }
+
+    [Fact]
+    public void A_local_peer_that_watches_its_sender_learns_when_the_original_sender_stops()
+    {
+        Network.Start("a");
+        var (origin, ended) = (A.System.ActorOf(Act.Echo), new List<IActorRef>());
+        A.Circuits.AddPeer("local", A.System.ActorOf(Act.On((message, context) =>
+        {
+            if (message is Terminated terminated)
+                ended.Add(terminated.ActorRef);
+            else
+                context.Watch(context.Sender);
+        })));
+        A.Circuits.GetActor("local").Tell("subscribe", origin);
+        Network.Settle();
+        Assert.Empty(ended);
+
+        A.System.Stop(origin);
+        Network.Settle();
+
+        Assert.Equal([origin], ended);
+    }
+
+    [Fact]
+    public void Stopping_the_sender_of_a_relayed_message_is_refused_and_stops_no_circuit()
+    {
+        Start(nodes: "abc");
+        A.Circuits.ForceOpen("b");
+        A.Circuits.Relay("b", 1);
+        Pass(1);
+        var sender = Assert.Single(B.Received.Senders);
+        Assert.Equal("relayed", sender.Path.Name);
+
+        sender.Tell(PoisonPill.Instance);
+        B.System.Stop(sender);
+        Pass(0.1);
+
+        Assert.NotEmpty(B.EventsOf<Circuits.CircuitProtocol.MessageRefused>());
+        Assert.Empty(B.Errors);
+    }
 }

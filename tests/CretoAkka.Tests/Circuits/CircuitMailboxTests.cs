@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using CretoAkka.Channels;
 using CretoAkka.Circuits;
 using CretoAkka.Gates;
@@ -83,6 +84,26 @@ public sealed class CircuitMailboxTests
         Enqueue([new Send("b", 1), new Send("b", 2), moved]);
 
         Assert.Same(moved, Drain(0)[0]);
+    }
+
+    [Fact]
+    public void A_stopped_circuit_logs_how_many_messages_were_left_in_its_mailbox()
+    {
+        using var network = new VirtualNetwork { Seed = 1 };
+        var node = network.Start("a", hocon: "akka.loglevel = INFO");
+        node.Circuits.AddPeer("b", node.Replica);
+        network.Settle();
+        var (actor, log) = (node.Circuits.Find("b")!.Peer.Actor, new RecordingRef(node.System));
+        node.System.EventStream.Subscribe(log, typeof(Info));
+
+        actor.Tell(PoisonPill.Instance);
+        node.Circuits.Send("b", "first");
+        node.Circuits.Send("b", "second");
+        network.Settle();
+
+        Assert.Single(
+            log.Messages,
+            entry => entry is Info { Message: LogMessage line } && line.Parameters().SequenceEqual([2, actor.Path]));
     }
 
     private void Enqueue(object[] messages)

@@ -652,6 +652,37 @@ public sealed class CarrierTests : DetourNetworkTest
             warning => warning.Contains("from a are dropped: detours are off", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void Messages_that_are_lost_with_a_stopped_circuit_actor_do_not_block_their_carrier()
+    {
+        Start();
+        Detour();
+        AssertAllArrived();
+        var source = B.Circuits.Find("a")!.Peer;
+        Assert.True(source.Intake.TryAdd("c", 1024 * 1024)); // As if the carrier had filled the mailbox.
+
+        B.System.Stop(source.Actor);
+        Network.Settle();
+        A.Circuits.Send("b", "next");
+        Network.Pass(Seconds(3));
+
+        Assert.Contains("next", B.Received.Messages);
+    }
+
+    [Theory]
+    [InlineData(32_000, 1, 0)]
+    [InlineData(40_000, 0, 1)]
+    public void A_carrier_passes_a_hop_only_if_it_fits_a_frame_of_the_addressee(int bytes, int passed, int warnings)
+    {
+        Start(beforeMeeting: () => Network.Wire("b", "c").Carries = message =>
+            [message is Welcome welcome ? welcome with { MaxBytes = 32_000 } : message]);
+
+        Network.Tell("c", new Detoured("a", 0, 0, "a", "b", "?", new byte[bytes]));
+        Network.Settle();
+
+        Assert.Equal((passed, warnings), (Network.LogOf<Detoured>("c").Count, Network.Nodes["c"].Warnings.Count));
+    }
+
     // Replaces the first hello with a frame of an unknown session, so that the addressee signs a denial.
     private static IEnumerable<object> Provoke(Detoured hop)
     {

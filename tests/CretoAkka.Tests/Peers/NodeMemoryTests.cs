@@ -1,5 +1,6 @@
 using Akka.Actor;
 using CretoAkka.Configuration;
+using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Tests.Peers;
 
@@ -21,5 +22,21 @@ public sealed class NodeMemoryTests
             "expected no value, unless the program has the package CretoAkka.Persistence",
             refused.Message,
             StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_saved_open_circuit_is_restored_for_a_peer_that_the_settings_have_already_added()
+    {
+        const string Hocon = "creto.circuit-breaker.peers.b.failure-threshold = 1";
+        using var network = new VirtualNetwork { Seed = 1 };
+        var first = network.Start("a", hocon: Hocon).Circuits;
+        first.RecordFailure("b");
+        var saved = first.Memory.Open;
+        var second = network.Start("a", hocon: Hocon).Circuits;
+
+        second.Memory.Restore(saved, charged: []);
+
+        var stats = second.GetStats("b");
+        Assert.Equal((CircuitState.Open, TransitionCause.Recalled), (stats.State, stats.Cause));
     }
 }

@@ -1,3 +1,5 @@
+using CretoAkka.Sessions;
+
 namespace CretoAkka.Tests.Peers;
 
 /// <summary>Node a removes b in code, although its settings name b, and b goes on talking to it.</summary>
@@ -50,6 +52,33 @@ public sealed class RemovedPeerTests : IDisposable
         _circuits.UpdateSettings(_circuits.Settings with { Peers = _circuits.Settings.Peers.SetItem("b", peer) });
 
         Assert.Equal(["vote"], Broadcast(moved));
+    }
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(2, 2)]
+    public void A_removed_peer_keeps_its_session_until_max_peers_others_are_removed(int others, int copies)
+    {
+        var server = _network.Start("server", hocon: "creto.circuit-breaker.max-peers = 2");
+        _network.Wire("server", "b").Loses = message => message is SessionProtocol.Acknowledged;
+        _b.Circuits.AddPeer("server", VirtualNode.AddressOf("server"));
+        _b.Circuits.Send("server", "vote");
+        _network.PassUntil(() => server.Received.Messages.Count == 1, Seconds(1));
+        _network.Wire("b", "server").IsCut = true;
+        _network.Pass(Seconds(0.1));
+        server.Circuits.RemovePeer("b");
+        foreach (var other in Enumerable.Range(0, others).Select(i => _network.Start($"other-{i}")))
+        {
+            other.Circuits.AddPeer("server", VirtualNode.AddressOf("server"));
+            _network.Pass(Seconds(0.1));
+            other.Kill();
+            server.Circuits.RemovePeer(other.Name);
+        }
+
+        _network.Wire("server", "b").Loses = _network.Wire("b", "server").Loses = _ => false;
+        _network.PassUntil(() => _b.Circuits.GetMessages("server").Ledger.Pending == 0, Seconds(30));
+
+        Assert.Equal(copies, server.Received.Messages.Count);
     }
 
     private static string Knowing(string peer) =>

@@ -100,4 +100,18 @@ public sealed class FragmentTests : VirtualNetworkTest
         Assert.Equal(_block, (byte[])delivery.Payload);
         Assert.Equal(0, a.Circuits.GetMessages(B).Ledger.Delivered);
     }
+
+    [Fact]
+    public void A_large_message_is_also_split_if_detours_are_on()
+    {
+        const string Hocon = "creto { session.detours = on, quorum.fault-model = crash }";
+        var (a, b) = (Network.Start("a", hocon: Hocon), Network.Start("b", hocon: Hocon));
+        Network.Introduce();
+
+        a.Circuits.Send(B, _block);
+        Network.Pass(Ms(200));
+
+        Assert.Equal(_block, (byte[])Assert.Single(b.Received.Messages));
+        Assert.Equal(2, Network.LogOf<Frame>("a").Count(frame => IsData(frame.What)));
+    }
 }

@@ -219,6 +219,33 @@ public sealed class LocalTargetTests : CircuitTestKit
         await system.Terminate();
     }
 
+    [Fact]
+    public void A_target_on_another_node_gets_the_original_sender_itself()
+    {
+        using var network = new VirtualNetwork { Seed = 1 };
+        var a = network.Start("a");
+        a.Circuits.AddPeer("b", new RemoteRef(a.Received));
+
+        a.Circuits.GetActor("b").Tell("question", a.Replica);
+        network.Settle();
+
+        Assert.Same(a.Replica, Assert.Single(a.Received.Senders));
+    }
+
+    [Fact]
+    public void An_actor_of_another_node_cannot_subscribe_to_transitions()
+    {
+        using var network = new VirtualNetwork { Seed = 1 };
+        var a = network.Start("a");
+        a.Circuits.AddPeer("b", a.Replica);
+
+        a.Circuits.GetActor("b").Tell(new FSMBase.SubscribeTransitionCallBack(new RemoteRef(a.Received)));
+        network.Settle();
+
+        Assert.Empty(a.Received.Messages);
+        Assert.Single(a.Warnings);
+    }
+
     // Everything happens on the thread that sends.
     private static ActorSystem InlineSystem() => ActorSystem.Create("inline", ConfigurationFactory.ParseString(
         """
@@ -251,5 +278,14 @@ public sealed class LocalTargetTests : CircuitTestKit
         protected override void OnReceive(object message)
         {
         }
+    }
+
+    private sealed class RemoteRef(RecordingRef received) : MinimalActorRef
+    {
+        public override ActorPath Path { get; } = ActorPath.Parse(VirtualNode.AddressOf("b"));
+
+        public override IActorRefProvider Provider => received.Provider;
+
+        protected override void TellInternal(object message, IActorRef sender) => received.Tell(message, sender);
     }
 }

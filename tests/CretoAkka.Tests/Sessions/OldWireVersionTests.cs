@@ -109,6 +109,21 @@ public sealed class OldWireVersionTests : VirtualNetworkTest
         Assert.Equal([0, 1, 2], Receiver.Received.Messages);
     }
 
+    [Fact]
+    public void Only_a_bulk_message_behind_another_gets_the_receipt_Queued()
+    {
+        Start();
+        var receipts = new RecordingRef(Sender.System);
+
+        foreach (var of in new[] { MessageClass.Normal, MessageClass.Normal, MessageClass.Bulk, MessageClass.Bulk })
+            Sender.Circuits.GetActor(B).Tell(new Send(B, 1, new() { Class = of }, Receipt: true), receipts);
+        Network.Settle();
+
+        Assert.Equal(
+            [typeof(Sent), typeof(Sent), typeof(Sent), typeof(Queued)],
+            receipts.Messages.Select(receipt => receipt.GetType()));
+    }
+
     private void Start(string hocon = "")
     {
         Network.Start("a", hocon: hocon);

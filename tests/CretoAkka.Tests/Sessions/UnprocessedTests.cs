@@ -27,4 +27,22 @@ public class UnprocessedTests
 
         Assert.Equal([1, 2, 3, 4], given);
     }
+
+    [Theory]
+    [InlineData(64, 1)]
+    [InlineData(65, 0)]
+    public void Only_the_latest_64_markers_wait_for_their_messages(int markers, long firstAnswer)
+    {
+        var unprocessed = new Unprocessed(new(), first: 1, maxOpen: 3);
+        unprocessed.Add(1, bytes: 7);
+        unprocessed.Mark(1);
+        unprocessed.Add(2, bytes: 7);
+        for (var marker = 2; marker <= markers; marker++)
+            unprocessed.Mark(marker);
+
+        unprocessed.Remove(1);
+        Assert.Equal(firstAnswer, unprocessed.RemoveAnswerableMarker());
+        unprocessed.Remove(2);
+        Assert.Equal(markers, unprocessed.RemoveAnswerableMarker());
+    }
 }
