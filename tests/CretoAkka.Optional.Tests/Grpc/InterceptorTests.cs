@@ -504,6 +504,18 @@ public sealed class InterceptorTests : HttpTest, IDisposable
     }
 
     [Fact]
+    public async Task A_peer_beyond_the_limit_gets_its_streams_with_one_warning()
+    {
+        Array.ForEach(["a", "b", "c"], peer => Circuits.AddPeer(peer));
+        var echo = Intercepted();
+
+        Assert.Equal("hello", await CallAsync(echo, Kind.ServerStreaming));
+        Assert.Equal("hello", await CallAsync(echo, Kind.Duplex));
+
+        Assert.Contains("max-peers", Assert.Single(Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_call_on_a_disposed_channel_throws_at_once_and_is_no_failure()
     {
         var echo = Intercepted();

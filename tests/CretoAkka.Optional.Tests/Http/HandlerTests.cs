@@ -454,6 +454,51 @@ public sealed class HandlerTests : HttpTest
     }
 
     [Fact]
+    public async Task An_exception_of_IsFailure_reaches_the_caller_and_the_response_is_disposed()
+    {
+        var (deaf, body) = (new DeafHandler(), new MemoryStream());
+        var options = new PeerCircuitHandlerOptions { IsFailure = _ => throw new FormatException() };
+        using var client = new HttpClient(new PeerCircuitHandler(Circuits, options) { InnerHandler = deaf });
+        deaf.Response.SetResult(new() { Content = new StreamContent(body) });
+
+        await Assert.ThrowsAsync<FormatException>(() => client.GetAsync(Server.Address));
+
+        await Await.ThatAsync(() => !body.CanRead, "the response is disposed");
+    }
+
+    [Fact]
+    public async Task A_request_whose_peer_has_no_name_fails_and_is_not_sent()
+    {
+        using var client = Client(new() { PeerOf = _ => default });
+
+        await Assert.ThrowsAsync<ArgumentException>(() => client.GetAsync("/health"));
+
+        Assert.Equal(0, Server.Count("/health"));
+    }
+
+    [Fact]
+    public async Task A_late_response_whose_headers_exceed_the_limit_of_the_client_is_no_failure()
+    {
+        var slow = new FuncHandler((_, send) =>
+        {
+            Pass(1.5);
+            return send();
+        })
+        {
+            InnerHandler = new SocketsHttpHandler { UseProxy = false, MaxResponseHeadersLength = 1 },
+        };
+        await using var peer = await Server.StartAsync(app => app.MapGet(
+            "/large", (HttpResponse response) => { response.Headers["Large"] = new string('x', 2000); }));
+        using var client = new HttpClient(new PeerCircuitHandler(Circuits) { InnerHandler = slow });
+
+        var error = await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync(peer.At("/large")));
+
+        Assert.Equal(HttpRequestError.ConfigurationLimitExceeded, error.HttpRequestError);
+        var stats = Circuits.GetStats(peer.Peer);
+        Assert.Equal((0, 1), (stats.Failures, stats.Neutral));
+    }
+
+    [Fact]
     public void Options_that_cannot_work_are_refused_by_name()
     {
         AssertRefused("HealthCheckPath", new() { HealthCheckPath = "health" });

@@ -60,6 +60,16 @@ public sealed class CodeBuiltSettingsTests
         { Circuits + "peers.node-2.address", s => WithPeer(s, p => p with { Address = "nowhere" }) },
     };
 
+    [Fact]
+    public void A_peer_without_a_name_is_refused()
+    {
+        var settings = Reference with { Peers = Reference.Peers.Add(default, Reference.Default) };
+
+        var problem = Assert.Single(Assert.Throws<CretoConfigurationException>(() => settings.Validate()).Problems);
+
+        Assert.StartsWith(Circuits + "peers.\"\"", problem.Key, StringComparison.Ordinal);
+    }
+
     [Theory]
     [MemberData(nameof(Wrong))]
     public void Settings_built_in_code_obey_the_same_rules(string key, Func<CretoSettings, CretoSettings> change)

@@ -200,6 +200,19 @@ public sealed class FileTests : IDisposable
         Assert.Contains("is neither UTF-8 text", Refusal(_folder.Write("node.conf", bytes)), StringComparison.Ordinal);
 
     [Fact]
+    public void A_watched_file_that_becomes_unreadable_counts_as_changed_once_and_not_as_empty()
+    {
+        var read = Assert.Single(CretoConfiguration.Reference.WithFile(_folder.Write("node.conf", "a = 1")).Files);
+        _folder.Write("node.conf", [0x61, 0x3d, 0xff, 0xfe]);
+
+        var damaged = read.ReadAgain();
+
+        Assert.NotEqual(read, damaged);
+        Assert.Equal(damaged, read.ReadAgain());
+        Assert.False(damaged.IsEmpty);
+    }
+
+    [Fact]
     public void A_byte_order_mark_and_both_line_endings_make_no_difference()
     {
         var text = File.ReadAllText(Texts.Shipped("demo.conf"));

@@ -96,6 +96,11 @@ public sealed class HoconReaderTests
     }
 
     [Fact]
+    public void A_substitution_in_an_appended_list_sees_the_items_appended_before_it() => Assert.Equal(
+        Texts.Over("a = [1, [2, [1]]]").ToConfig().GetValue("a").ToString(),
+        Texts.Over("a += 1\na += [2, ${a}]").ToConfig().GetValue("a").ToString());
+
+    [Fact]
     public void An_item_may_refer_to_the_list_before_it() => Assert.Equal(
         ["1", "x", "2"],
         CretoConfiguration.Reference.WithText("b = x\na += 1\na += ${b}\na += 2", "t").ToConfig().GetStringList("a"));

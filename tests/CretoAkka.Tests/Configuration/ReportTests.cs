@@ -37,6 +37,25 @@ public sealed class ReportTests
     }
 
     [Fact]
+    public void A_problem_is_printed_as_its_sentence()
+    {
+        var problem = Assert.Single(Texts.Over("creto.circuit-breaker.timeout = soon").Check());
+
+        Assert.Equal(problem.Sentence, $"{problem}");
+    }
+
+    [Theory]
+    [InlineData("byzantine", 1)]
+    [InlineData("crsh", 0)]
+    public void Too_few_members_cause_a_warning_only_if_the_settings_are_valid(string model, int warnings)
+    {
+        var configuration = Texts.Over(
+            $"creto.node = a\ncreto.quorum.members {{ a = 1, b = 1, c = 1 }}\ncreto.quorum.fault-model = {model}");
+
+        Assert.Equal(warnings, configuration.Warnings().Length);
+    }
+
+    [Fact]
     public void A_value_from_the_reference_names_its_line()
     {
         var lines = File.ReadAllLines(Texts.Shipped("reference.conf"));

@@ -66,6 +66,7 @@ public sealed class SubstitutionTests
     [InlineData("a = ${a}", "node.conf:1:5: ${a} refers to itself.")]
     [InlineData("creto.node = ${a}\na = ${b}\nb = ${a}", "node.conf:3:5: ${a} refers to itself.")]
     [InlineData("creto { node = ${creto} }", "node.conf:1:16: ${creto} refers to itself.")]
+    [InlineData("creto.node = ${a.b}\na { b = ${?a} }", "node.conf:2:9: ${?a} refers to itself.")]
     public void A_substitution_that_refers_to_itself_is_refused(string text, string sentence) =>
         Assert.Equal(sentence, Texts.Sentence(text));
 

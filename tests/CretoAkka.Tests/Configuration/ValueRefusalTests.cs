@@ -19,6 +19,7 @@ public sealed class ValueRefusalTests
         { "circuit-breaker.timeout", "999999999d1s", DurationRange },
         { "circuit-breaker.timeout", "1min", DurationRange + " (did you mean 1m?)" },
         { "circuit-breaker.timeout", "1m30s", DurationRange + " (did you mean 90s?)" },
+        { "circuit-breaker.timeout", "PT" + new string('0', 36) + "30S", DurationRange },
         { "circuit-breaker.timeout", "PT30S", DurationRange + " (did you mean 30s?)" },
         { "circuit-breaker.timeout", "\"00:00:30\"", DurationRange + " (did you mean 30s?)" },
         { "circuit-breaker.timeout", "-30s", DurationRange },

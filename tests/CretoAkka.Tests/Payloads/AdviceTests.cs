@@ -3,6 +3,8 @@ using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Collections.ObjectModel;
+using System.Reflection;
+using System.Reflection.Emit;
 using System.Text.Json.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
@@ -164,6 +166,45 @@ public sealed class AdviceTests() : CodecTest("""
             .TryWrite(new Box<object>(1), isPlain: false, out _, out var refusal);
 
         Assert.Equal((false, true), (Has(refusal!, TrustAdvice), Has(refusal!, SerializerAdvice)));
+    }
+
+    [Fact]
+    public void Trust_is_advised_for_a_type_that_only_a_replacement_of_akkas_default_serializer_carries()
+    {
+        var message = new Hidden(1);
+        var serializer = new Constant(Node, message);
+        Node.Serialization.AddSerializer("mine", serializer);
+        Node.Serialization.AddSerializationMap(typeof(object), serializer);
+
+        Assert.Contains(TrustAdvice, Refusal(message), StringComparison.Ordinal);
+        AssertArrives(new(Node, 1000, trustsPeers: true), message);
+    }
+
+    [Fact]
+    public void Trust_is_not_advised_if_akka_would_give_two_members_the_same_name()
+    {
+        var message = new Ambiguous(1, 2);
+
+        var refusal = Refusal(message);
+
+        Assert.Equal((false, true), (Has(refusal, TrustAdvice), Has(refusal, SerializerAdvice)));
+        Assert.False(new PayloadCodec(Node, 1000, trustsPeers: true).TryWrite(message, isPlain: false, out _, out _));
+    }
+
+    [Fact]
+    public void A_serializer_is_advised_if_a_known_type_of_another_assembly_has_the_same_name()
+    {
+        var (known, sent) = (VoteOf("First"), VoteOf("Second"));
+        var codec = new PayloadCodec(Node, 1000, MessageTable.Empty.With(known));
+
+        Assert.False(codec.TryWrite(Activator.CreateInstance(sent)!, isPlain: false, out _, out var refusal));
+
+        Assert.True(Has(refusal!, SerializerAdvice), refusal);
+        AssertArrives(codec, Activator.CreateInstance(known)!);
+
+        static Type VoteOf(string assembly) => AssemblyBuilder
+            .DefineDynamicAssembly(new(assembly), AssemblyBuilderAccess.Run).DefineDynamicModule(assembly)
+            .DefineType("Vote", TypeAttributes.Public | TypeAttributes.Sealed).CreateType();
     }
 
     [Fact]
@@ -385,6 +426,8 @@ public sealed class AdviceTests() : CodecTest("""
         [JsonInclude]
         public Guid Id { get; } = Guid.NewGuid();
     }
+
+    private sealed record Ambiguous(object Term, [property: Newtonsoft.Json.JsonProperty("Term")] object View);
 
     private sealed class Tree : List<Tree>;
 

@@ -14,6 +14,7 @@ public sealed class DataClassTests : CodecTest
         new Heartbeat(7), new Put(1, "k", "v"), new Wrapped("a") { Size = 3 }, new Ping(), Tick.Instance, Tock.Instance,
         new Settable { Name = "n", Items = [1], Weight = 2 }, new Log([new Put(1, "k", "v")]),
         new List<Heartbeat> { new(1) },
+        new Wide(1, 2, 3, 4, 5, 6, 7), new Chained(1) { Current = 2 }, new Cleared("a") { Vote = 3 },
         new Initialized("a") { Limit = 1, Rate = 2, Count = 4 },
     ];
 
@@ -40,7 +41,7 @@ public sealed class DataClassTests : CodecTest
         [
             typeof(Acting), typeof(ActingBase), typeof(ActingSetter), typeof(Allocating), typeof(Finalized),
             typeof(Counter), typeof(Secret), typeof(OptIn), typeof(HeldBack), typeof(Cache), typeof(Replica),
-            typeof(Local),
+            typeof(Ambiguous), typeof(Local),
         ],
         type =>
         {
@@ -162,6 +163,54 @@ public sealed class DataClassTests : CodecTest
         public double Rate { get; set; } = 0.5;
     }
 
+    // The next three need that proof too. This assignment has more local variables than IL has short instructions for.
+    private sealed class Wide
+    {
+        private readonly int _g;
+
+        public Wide(int a, int b, int c, int d, int e, int f, int g) => (A, B, C, D, E, F, _g) = (a, b, c, d, e, f, g);
+
+        public int A { get; private set; }
+
+        public int B { get; }
+
+        public int C { get; }
+
+        public int D { get; }
+
+        public int E { get; }
+
+        public int F { get; }
+
+        public int G => _g;
+    }
+
+    private sealed class Chained
+    {
+        private readonly int _first;
+
+        public Chained(int first) => _first = Current = first;
+
+        public int First => _first;
+
+        public int Current { get; set; }
+    }
+
+    private sealed class Cleared
+    {
+        public int? Vote;
+
+        private readonly string _text;
+
+        public Cleared(string text)
+        {
+            Vote = null;
+            _text = text;
+        }
+
+        public string Text => _text;
+    }
+
     private sealed class Ping;
 
     private sealed class Tick
@@ -243,6 +292,14 @@ public sealed class DataClassTests : CodecTest
         }
 
         public int Size { get; set; }
+    }
+
+    private sealed class Ambiguous
+    {
+        public int Term { get; set; }
+
+        [System.Text.Json.Serialization.JsonPropertyName(nameof(Term))]
+        public int View { get; set; }
     }
 
     private sealed class Replica : ReceiveActor;
