@@ -58,13 +58,13 @@ internal sealed class AkkaJsonRules
         {
             // These converters, such as that of KeyValuePair, cannot read numbers as Akka writes them.
             { InternalConverter: not null } and not JsonPrimitiveContract => false,
+            JsonISerializableContract => false, // Nor can an exception, or another type that reads its own fields.
             JsonArrayContract list => CanCreate(type, new JArray())
                 && !IsStack(type)
                 && CanCarry(list.CollectionItemType),
             JsonDictionaryContract map => CanCreate(type, EmptyDictionary)
                 && _contracts.ResolveContract(map.DictionaryKeyType ?? typeof(object)) is JsonPrimitiveContract
                 && CanCarry(map.DictionaryValueType),
-            JsonISerializableContract serializable => serializable.ISerializableCreator is not null,
             JsonObjectContract => CanCarryObject(Nullable.GetUnderlyingType(type) ?? type),
             _ => true,
         };

@@ -192,6 +192,16 @@ public sealed class AdviceTests() : CodecTest("""
     }
 
     [Fact]
+    public void Trust_is_not_advised_for_an_exception_because_akka_cannot_read_it_back()
+    {
+        object[] messages = [new TimeoutException(), new Box<Exception>(new TimeoutException())];
+        var trusting = new PayloadCodec(Node, 10_000, trustsPeers: true);
+
+        Assert.All(messages, message => Assert.Null(trusting.Read(Write(trusting, message))));
+        Assert.All(messages, message => Assert.DoesNotContain(TrustAdvice, Refusal(message), StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void A_serializer_is_advised_if_a_known_type_of_another_assembly_has_the_same_name()
     {
         var (known, sent) = (VoteOf("First"), VoteOf("Second"));
