@@ -67,7 +67,7 @@ public sealed class CodeBuiltSettingsTests
 
         var problem = Assert.Single(Assert.Throws<CretoConfigurationException>(() => settings.Validate()).Problems);
 
-        Assert.StartsWith(Circuits + "peers.\"\"", problem.Key, StringComparison.Ordinal);
+        Assert.Equal(Circuits + "peers.\"\"", problem.Key);
     }
 
     [Theory]

@@ -62,7 +62,9 @@ internal sealed class SettingsCheck
     private void CheckPeer(PeerId peer, PeerDraft draft, PeerDraft @default)
     {
         if (!SettingsBuilder.IsName(peer.Value))
-            Refuse(LocationOf(PeerKeys.Timeout, peer).Key, peer.Value, SettingsBuilder.ExpectedName);
+            Refuse(
+                $"{CircuitKeys}{CretoKeys.Peers}.{HoconText.Segment(peer.Value)}", peer.Value,
+                SettingsBuilder.ExpectedName);
         var own = PeerKeys.Own.Where(key => !Equals(key.ValueOf(draft), key.ValueOf(@default)));
         CheckKeys(own, draft, key => LocationOf(key, peer).Key);
     }
