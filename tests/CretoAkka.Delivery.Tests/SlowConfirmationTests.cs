@@ -219,6 +219,34 @@ public sealed class SlowConfirmationTests : TwoNodes
     }
 
     [Fact]
+    public void A_held_message_probes_its_peer_although_an_older_message_waits_for_another_peer()
+    {
+        A.Circuits.AddPeer("c", VirtualNode.AddressOf("c"));
+        A.Circuits.ForceOpen("c");
+        Send(0, 1);
+        Pass(3);
+        Confirm(1, static _ => false);
+        A.Circuits.Send("c", 1, new() { Substitutable = true });
+        Network.Settle();
+
+        Send(1, 5, new() { Substitutable = true });
+
+        Network.PassUntil(() => Stats.Ledger.Delivered >= 5, Seconds(3), () => Confirm(5, static _ => true));
+    }
+
+    [Fact]
+    public void A_silent_target_is_not_probed_with_a_vote_that_waits_for_a_relay()
+    {
+        Send(0, 1);
+        Pass(3);
+
+        A.Circuits.Relay("b", 1);
+        Pass(10);
+
+        Assert.Equal((1, 1), (_got.Count, A.Circuits.GetHeldMessages().Queued));
+    }
+
+    [Fact]
     public void A_message_that_is_already_held_leaves_as_a_probe_when_the_circuit_opens_again()
     {
         Send(0, 1);

@@ -165,11 +165,10 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     // A peer without a session has no pings, and needs one of its messages for each probe.
     private void SendProbe(CircuitGate gate)
     {
-        if (gate.Peer.HasSession && _probed.Contains(gate))
+        if ((gate.Peer.HasSession && _probed.Contains(gate)) || _peers.HasStandIn())
             return;
         _held.Expire(_clock.Now);
-        var next = gate.Peer.HasSession ? _held.Peek(isRelay: false) : _held.For(gate).FirstOrDefault();
-        if (next?.Item.Gate != gate || _peers.HasStandIn() || !_held.TryRemove(next, _clock.Now, out var held))
+        if (_held.FirstSubstitutableFor(gate) is not { } next || !_held.TryRemove(next, _clock.Now, out var held))
             return;
         _probed.RemoveWhere(static other => other.IsRetired);
         _probed.Add(gate);

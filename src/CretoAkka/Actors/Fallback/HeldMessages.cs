@@ -121,6 +121,10 @@ internal sealed class HeldMessages
     public IEnumerable<Pending<HeldMessage>> For(CircuitGate addressee) =>
         _forAnswers.Waiting(held => held.Gate == addressee).Concat(_forRelays.Waiting(held => held.Gate == addressee));
 
+    /// <summary>Returns the first substitutable message that was meant for a peer. This searches the queue.</summary>
+    public Pending<HeldMessage>? FirstSubstitutableFor(CircuitGate addressee) =>
+        _forAnswers.Waiting(held => held.Gate == addressee).FirstOrDefault();
+
     /// <summary>Removes a waiting message. Returns false if it cannot be read again.</summary>
     public bool TryRemove(Pending<HeldMessage> message, TimeSpan now, [NotNullWhen(true)] out HeldMessage? held)
     {
