@@ -31,8 +31,40 @@ public sealed class DashboardTests
 
         // No annotation fires here, but its query must be valid. The node selector must offer all four nodes.
         foreach (var query in Annotations())
-            Assert.Equal(0, await server.CountAsync(query));
-        Assert.Equal(4, await server.CountAsync($"group by ({Choice().Label}) ({Choice().Series})"));
+            Assert.Equal(0, await server.CountAsync(Filled(query)));
+        Assert.Equal(4, (await OptionsAsync(server, "instance")).Length);
+        Assert.Empty(await OptionsAsync(server, "namespace"));
+    }
+
+    [PrometheusFact]
+    public async Task The_variables_for_job_and_namespace_select_a_group_in_every_panel()
+    {
+        await using var node = CretoTool.Start("--plain", "--tour", "none", "--duration", "infinite");
+        var url = await node.UrlAsync();
+        // All three groups have this address, so a query that sums by instance alone would merge them.
+        await using var server = new PrometheusServer(url.Port, $$"""
+              - job_name: pods
+                static_configs:
+                  - { targets: ["{{url.Authority}}"], labels: { namespace: blue } }
+                  - { targets: ["{{url.Authority}}"], labels: { namespace: red } }
+            """);
+        await server.ReadyAsync();
+
+        foreach (var (_, query) in Queries())
+        {
+            await ShowsAsync(Filled(query), "circuits/", "pods/blue", "pods/red");
+            await ShowsAsync(Filled(query, job: "circuits"), "circuits/");
+            await ShowsAsync(Filled(query, space: "red"), "pods/red");
+        }
+
+        Assert.Equal(["circuits", "pods"], await OptionsAsync(server, "job"));
+        Assert.Equal(["blue", "red"], await OptionsAsync(server, "namespace", job: "pods"));
+        Assert.Empty(await OptionsAsync(server, "namespace", job: "circuits"));
+        Assert.Equal(url.Authority, Assert.Single(await OptionsAsync(server, "instance", space: "red")));
+
+        Task ShowsAsync(string query, params string[] groups) => Await.ThatAsync(
+            () => GroupsAsync(server, query).Result.SetEquals(groups),
+            $"{query} shows {string.Join(", ", groups)}", Limit);
     }
 
     [Fact]
@@ -46,9 +78,11 @@ public sealed class DashboardTests
         Assert.All(panels.Where(IsChart), panel => Assert.NotEmpty(QueriesOf(panel)));
     }
 
-    // Substitutes the variables as Grafana does.
-    private static string Filled(string query) => query
-        .Replace("$instance", ".*", StringComparison.Ordinal)
+    // Substitutes the variables as Grafana does. Null stands for "All".
+    private static string Filled(string query, string? job = null, string? space = null) => query
+        .Replace("$job", job ?? AllOf("job"), StringComparison.Ordinal)
+        .Replace("$namespace", space ?? AllOf("namespace"), StringComparison.Ordinal)
+        .Replace("$instance", AllOf("instance"), StringComparison.Ordinal)
         .Replace("$__rate_interval", "10s", StringComparison.Ordinal);
 
     private static IEnumerable<(string Panel, string Query)> Queries() =>
@@ -62,16 +96,28 @@ public sealed class DashboardTests
     private static IEnumerable<string> Annotations() => Dashboard.GetProperty("annotations").GetProperty("list")
         .EnumerateArray().Select(annotation => annotation.GetProperty("expr").GetString()!);
 
-    // Returns the arguments of the node selector's query, "label_values(series, label)".
-    private static (string Series, string Label) Choice()
+    private static async Task<HashSet<string>> GroupsAsync(PrometheusServer server, string query) =>
+        (await server.SeriesAsync(query))
+            .Select(labels => $"{labels.GetValueOrDefault("job")}/{labels.GetValueOrDefault("namespace")}")
+            .ToHashSet(StringComparer.Ordinal);
+
+    // Evaluates a variable's query, which has the form "label_values(series, label)".
+    private static async Task<string[]> OptionsAsync(
+        PrometheusServer server, string variable, string? job = null, string? space = null)
     {
-        var query = Dashboard.GetProperty("templating").GetProperty("list").EnumerateArray()
-            .Single(variable => variable.GetProperty("type").GetString() == "query")
-            .GetProperty("query").GetProperty("query").GetString()!;
-        var parts = query.Split('(', ',', ')');
-        Assert.Equal("label_values", parts[0]);
-        return (parts[1].Trim(), parts[2].Trim());
+        var query = Variable(variable).GetProperty("query").GetProperty("query").GetString()!;
+        var (start, end) = ("label_values(", $", {variable})");
+        Assert.StartsWith(start, query, StringComparison.Ordinal);
+        Assert.EndsWith(end, query, StringComparison.Ordinal);
+        var selector = Filled(query[start.Length..^end.Length], job, space);
+        var series = await server.SeriesAsync($"group by ({variable}) ({selector})");
+        return [.. series.SelectMany(labels => labels.Values).Order(StringComparer.Ordinal)];
     }
+
+    private static string AllOf(string variable) => Variable(variable).GetProperty("allValue").GetString()!;
+
+    private static JsonElement Variable(string name) => Dashboard.GetProperty("templating").GetProperty("list")
+        .EnumerateArray().Single(variable => variable.GetProperty("name").GetString() == name);
 
     private static bool IsChart(JsonElement panel) => panel.GetProperty("type").GetString() != "row";
 

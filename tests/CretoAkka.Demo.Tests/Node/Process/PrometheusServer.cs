@@ -26,13 +26,15 @@ internal sealed class PrometheusServer : IAsyncDisposable
     private readonly ChildProcess _process;
 
     /// <summary>Starts a server that scrapes four nodes on consecutive ports.</summary>
-    public PrometheusServer(int firstPort)
+    /// <param name="firstPort">The port of the first node.</param>
+    /// <param name="moreJobs">Further entries of <c>scrape_configs</c>.</param>
+    public PrometheusServer(int firstPort, string moreJobs = "")
     {
         int port;
         using (var free = HttpPorts.TakeFree(1, from: 29_090))
             port = free.First;
         Url = new Uri(string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{port}"));
-        File.WriteAllText(PathOf("prometheus.yml"), Configuration(firstPort));
+        File.WriteAllText(PathOf("prometheus.yml"), Configuration(firstPort) + moreJobs);
         File.Copy(Of("rules.yml"), PathOf("rules.yml"));
         _process = new(
             Promtool.OnPath("prometheus") ?? throw new FileNotFoundException("prometheus is not on PATH."),
@@ -50,11 +52,15 @@ internal sealed class PrometheusServer : IAsyncDisposable
     public Task ReadyAsync() => _process.ThatAsync(() => IsReadyAsync().Result, "gets ready");
 
     /// <summary>Counts the series that a query returns now.</summary>
-    public async Task<int> CountAsync(string query)
+    public async Task<int> CountAsync(string query) => (await SeriesAsync(query)).Length;
+
+    /// <summary>Returns the labels of each series that a query returns now.</summary>
+    public async Task<Dictionary<string, string>[]> SeriesAsync(string query)
     {
         var answer = await _http.GetStringAsync(new Uri(Url, "/api/v1/query?query=" + Uri.EscapeDataString(query)));
         using var json = JsonDocument.Parse(answer);
-        return json.RootElement.GetProperty("data").GetProperty("result").GetArrayLength();
+        var result = json.RootElement.GetProperty("data").GetProperty("result").EnumerateArray();
+        return [.. result.Select(series => series.GetProperty("metric").Deserialize<Dictionary<string, string>>()!)];
     }
 
     public async ValueTask DisposeAsync()
