@@ -46,7 +46,8 @@ public sealed class AkkaInternalsTests
         var versions = packages.Descendants("PackageVersion").ToDictionary(
             package => (string)package.Attribute("Include")!, package => (string)package.Attribute("Version")!);
 
-        Assert.Equal("[1.5.75, 1.5.9999]", packages.Descendants("AkkaVersions").Single().Value);
+        // Dependabot raises the lower bound to try a new patch release.
+        Assert.Matches(@"^\[1\.5\.\d+, 1\.5\.9999\]$", packages.Descendants("AkkaVersions").Single().Value);
         Assert.All(
             ["Akka", "Akka.Remote", "Akka.Cluster", "Akka.Persistence", "Akka.Hosting", "Akka.TestKit"],
             package => Assert.Equal("$(AkkaVersions)", versions[package]));
