@@ -36,7 +36,7 @@ internal sealed class PeersCommand
 
     private readonly Option<string[]>[] _acts =
     [
-        Act("--force-open", "Forces the circuit of this peer open: calls are refused, and most messages wait."),
+        Act("--force-open", "Forces the circuit of this peer open: calls are refused, and messages are throttled."),
         Act("--force-close", "Forces the circuit of this peer closed: failures do not open it."),
         Act("--reset", "Ends a force, and clears failures and back-off."),
         Act("--release", "Ends the quarantine of this peer."),
