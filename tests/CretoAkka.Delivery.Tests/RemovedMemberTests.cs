@@ -54,6 +54,25 @@ public sealed class RemovedMemberTests : ThreeMembers
     }
 
     [Fact]
+    public void A_former_member_that_went_on_talking_is_a_client_when_it_ends()
+    {
+        Network.Start("a", hocon: "creto.quorum.max-unknown-peers = 1", replica: _ => Act.Echo);
+        A.Circuits.SetMembership(1, ["a", "b"]);
+        Start(nodes: "b");
+        A.Circuits.SetMembership(2, ["a"]);
+        A.Circuits.RemovePeer("b");
+        Pass(5);
+        B.Circuits.GetActor("a").Tell(7, B.Replica);
+        Pass(1);
+        Assert.Equal([7], Numbers);
+
+        B.Kill();
+        Pass(5);
+
+        Assert.True(Assert.Single(A.Circuits.GetPeers()).IsClient);
+    }
+
+    [Fact]
     public void After_a_thousand_other_removals_only_a_removed_member_is_still_remembered()
     {
         Network.Start("a", hocon: Members);
