@@ -42,9 +42,12 @@ internal static class Difference
     /// <summary>No program forms a cluster.</summary>
     public const string ClusterWatch = "In a cluster, a remote `Watch` that begins during a cut";
 
+    /// <summary>All nodes can connect to each other.</summary>
+    public const string Nat = "A client behind NAT";
+
     public static IReadOnlyList<string> All { get; } =
     [
         DirectAsk, Restart, Watch, SenderPath, ForwardedReply, BlockedReply, SeveralPeers, MessageTypes,
-        Hashing, ThirdNode, ClusterWatch,
+        Hashing, ThirdNode, ClusterWatch, Nat,
     ];
 }

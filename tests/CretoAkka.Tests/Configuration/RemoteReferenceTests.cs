@@ -50,6 +50,26 @@ public sealed class RemoteReferenceTests : RemoteNetworkTest
     }
 
     [Fact]
+    public void A_server_with_passive_connections_answers_a_client_that_it_cannot_dial()
+    {
+        using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        var server = Node("server", more: "akka.remote.use-passive-connections = on");
+        var hidden = Node("hidden", more: $"""
+            akka.remote.use-passive-connections = off
+            akka.remote.dot-netty.tcp.public-port = {((IPEndPoint)closed.LocalEndPoint!).Port}
+            """);
+        var (target, client) = (CreateTestProbe(server, "target"), CreateTestProbe(hidden, "client"));
+        hidden.Circuits.AddPeer("server", server.AddressOf("target"));
+
+        hidden.Circuits.GetActor("server").Tell("question", client.Ref);
+        target.ExpectMsg("question", TimeSpan.FromMinutes(1));
+        target.Reply("answer");
+
+        client.ExpectMsg("answer", TimeSpan.FromMinutes(1));
+    }
+
+    [Fact]
     public async Task A_node_that_was_killed_is_back_at_its_port_at_once()
     {
         var (a, b) = (Node("a", more: Reference), Node("b", more: Reference));
