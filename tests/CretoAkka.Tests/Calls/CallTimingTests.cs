@@ -156,7 +156,7 @@ public sealed class CallTimingTests
     {
         var gate = Gate(TestSettings.Peer);
         ReadingsOf(gate, Many);
-        var slot = Begin(gate, Timeout);
+        var slot = BeginUntimed(gate);
         Pass(Timeout);
         Assert.Equal(0, gate.Stats().Timeouts);
         Pass(2 * Tick);
@@ -201,6 +201,20 @@ public sealed class CallTimingTests
         Assert.True(gate.TryAdmitFreely(out var admission));
         slot.Begin(gate, admission, gate.Latency, null, timeout, options, default);
         return slot;
+    }
+
+    // A random sample of the calls is timed, so skip those that read the clock.
+    private CallSlot<int> BeginUntimed(CircuitGate gate)
+    {
+        for (var i = 0; i < Many; i++)
+        {
+            var before = _time.Readings;
+            var slot = Begin(gate, Timeout);
+            if (_time.Readings == before)
+                return slot;
+            Assert.True(slot.Complete(1).IsCompletedSuccessfully);
+        }
+        throw new InvalidOperationException("Every call was timed.");
     }
 
     private int ReadingsOf(CircuitGate gate, int calls, CallOptions? options = null, TimeSpan took = default)
