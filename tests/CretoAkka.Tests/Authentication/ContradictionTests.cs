@@ -1,6 +1,8 @@
 using CretoAkka.Core.Circuits;
+using CretoAkka.Payloads;
 using CretoAkka.Quorums;
 using CretoAkka.Tests.Support.Virtual;
+using CretoAkka.Wire;
 using static CretoAkka.Quorums.QuorumProtocol;
 using static CretoAkka.Sessions.SessionProtocol;
 
@@ -51,6 +53,36 @@ public sealed class ContradictionTests : AuthenticNetworkTest
         Assert.Equal(CircuitMode.Quarantined, a.Circuits.GetStats(B).Mode);
         Assert.Single(reports.Messages);
         Assert.Equal([0], a.Received.Messages);
+    }
+
+    [Theory]
+    [InlineData(true, CircuitMode.Quarantined)]
+    [InlineData(false, CircuitMode.Automatic)]
+    public void A_malformed_acknowledgement_is_evidence_only_if_the_peer_has_signed_it(bool isSigned, CircuitMode mode)
+    {
+        var (a, _) = Acquainted();
+        var ack = Last<Acknowledged>("b");
+        byte[] bytes = [0xff, .. new byte[Mac.Trailer]];
+        if (isSigned)
+            Mac.Sign(bytes, ack.Key!);
+
+        Network.Tell("a", new AuthenticatedAcknowledged("b", ack.Acknowledgement.Nonce, bytes));
+        Network.Settle();
+
+        Assert.Equal(mode, a.Circuits.GetStats(B).Mode);
+    }
+
+    [Fact]
+    public void The_refusal_of_a_reply_that_nobody_asked_for_does_not_reach_the_target()
+    {
+        var (a, b) = Acquainted();
+
+        b.Circuits.Send(A, new RefusedReply("no"));
+        b.Circuits.Send(A, 1);
+        Network.Pass(Ms(500));
+
+        Assert.Equal([0, 1], a.Received.Messages);
+        Assert.Single(a.Warnings);
     }
 
     private (VirtualNode A, RecordingRef Reports) Lied(int number, int marker, int incarnation)
