@@ -338,7 +338,7 @@ internal abstract class PermitSlot(SlotTable table)
             StartedAt = _startedAt,
             Deadline = FirstDeadline,
             IsSlow = isSlow,
-            IsUnanswered = IsUnanswered,
+            IsUnanswered = IsUnanswered || _pause != PauseEffect.None, // The fault may be this node's own.
             Error = Error,
         });
 
