@@ -80,6 +80,13 @@ public record CallOptions
     public Func<CircuitRejection, CancellationToken, ValueTask>? Fallback { get; init; }
 
     /// <summary>
+    /// Whether to dispose a result that the caller does not get, as after a timeout or a cancellation. True disposes
+    /// every disposable result, and false none. If null, only a <c>DbConnection</c>, <c>DbTransaction</c>,
+    /// <c>DbDataReader</c> or <c>HttpResponseMessage</c> is disposed, because other results may be shared.
+    /// </summary>
+    public bool? DisposesLateResult { get; init; }
+
+    /// <summary>
     /// Whether the call gets at least the base timeout, unless it has a timeout or the latencies of a kind. The calls
     /// of a general client go to fast and slow endpoints, so earlier calls say little about the next one.
     /// </summary>

@@ -102,7 +102,10 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     public ValueTask<T> Complete(T result)
     {
         if (!TryEnd(_version))
+        {
+            LateResults.Release(result, _options);
             return Pending();
+        }
         _registration.Dispose();
         var thrown = Report(result);
         ReturnUnread();
@@ -241,7 +244,11 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         // stay unobserved.
         var fault = ConsumeResult(out var result);
         if (!won)
+        {
+            if (fault is null)
+                LateResults.Release(result, _options);
             return;
+        }
         if (fault is not null)
             End(Report(fault));
         else if (Report(result) is { } thrown)
@@ -300,6 +307,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         catch (Exception e)
         {
             thrown = e;
+            LateResults.Release(result, _options);
         }
         Report(outcome, FailureCause.Result, now);
         return thrown;
@@ -365,7 +373,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     }
 
     // Ends the call without waiting for the operation. The caller continues at once, the operation's token is
-    // cancelled, and any later result of the operation is ignored.
+    // cancelled, and any later result of the operation is released.
     private void Abandon(Exception reason)
     {
         _abandoned = true;
