@@ -112,6 +112,9 @@ public record CallOptions
     /// <summary>Whether the call passes a circuit that has opened by itself, and gets the longest timeout.</summary>
     internal bool WaitsForPeer { get; init; }
 
+    /// <summary>Whether the call is meant to wait without an end, like a long poll.</summary>
+    internal bool IsEndless => MaxWait == TimeSpan.MaxValue;
+
     /// <summary>Whether the outcome depends on how long the call took.</summary>
     internal bool NeedsTime =>
         ClassifyTimedException is not null || ClassifyTimedResult is not null || CancellationFailsAfter is not null;

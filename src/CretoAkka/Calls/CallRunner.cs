@@ -166,7 +166,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
             timeout = Core.Times.Min(timeout, NodeClock.SaturatingAdd(usual, usual));
         if (options?.MaxWait is null || options.MaxWait <= usual)
             return gate.Admit(now, timeout, out admission);
-        return gate.AdmitWithoutPermit(options.MaxWait == TimeSpan.MaxValue ? null : (now, usual));
+        return gate.AdmitWithoutPermit(options.IsEndless ? null : (now, usual));
     }
 
     private LatencyRecorder RecorderOf(CircuitGate gate, string kind)

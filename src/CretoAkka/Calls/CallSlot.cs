@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Threading.Tasks.Sources;
+using Akka.Event;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
 
@@ -333,6 +334,8 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         {
             exception = e;
         }
+        if (outcome == Outcome.Neutral && IsUnanswered)
+            RecordGivingUp(now); // For example, a short gRPC deadline has ended the call.
         Report(outcome, new CallError(exception), now);
         return exception;
     }
@@ -347,9 +350,21 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     private void ReportCancellation()
     {
         var now = Now;
-        var isLate = now - StartedAt >= _options?.CancellationFailsAfter;
         IsUnanswered = _options?.IsUnavailable is not null;
-        Report(isLate ? ClassifyTimeout() : Outcome.Neutral, FailureCause.Timeout, now);
+        RecordGivingUp(now);
+        Report(IsLate(now) ? ClassifyTimeout() : Outcome.Neutral, FailureCause.Timeout, now);
+    }
+
+    private bool IsLate(TimeSpan now) => now - StartedAt >= _options?.CancellationFailsAfter;
+
+    private void RecordGivingUp(TimeSpan now)
+    {
+        if (!IsLate(now) && _options is not { IsEndless: true } && Gate.Cancelled.Record(now - StartedAt, now))
+            Table.Log.Warning(
+                "Callers keep giving up on {Peer} before it answers, last after {Waited}. Such calls do not count, so "
+                + "the circuit stays closed if the peer hangs. If that time is your timeout, set "
+                + "CancellationFailsAfter a little below it",
+                Gate.Peer.Id, now - StartedAt);
     }
 
     // The caller may cancel while Begin is starting the call on another thread, and each thread could miss the other's

@@ -326,6 +326,7 @@ internal abstract class PermitSlot(SlotTable table)
     {
         Gate.Latency.Answered(now);
         Gate.CallExcuse.OnAnswer();
+        Gate.Cancelled.OnAnswer();
     }
 
     // If this method were inlined, its caller would have to zero the report's stack space even on the fast path.

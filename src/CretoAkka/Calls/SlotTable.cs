@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
+using Akka.Event;
 using CretoAkka.Gates;
 using CretoAkka.Peers;
 
@@ -39,6 +40,9 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
 
     /// <summary>Called when <see cref="Tick"/> has become shorter.</summary>
     public Action? TickShortened { get; set; }
+
+    /// <summary>The log for the warnings of the slots.</summary>
+    public ILoggingAdapter Log { get; init; } = NoLogger.Instance;
 
     /// <summary>The time of the last sweep. It serves as a cheap clock that is up to one tick behind.</summary>
     public TimeSpan SweptAt => new(Volatile.Read(ref _sweptAt));
