@@ -33,6 +33,11 @@ public abstract class CircuitOptions
     public int? SuccessThreshold { get; set; }
 
     /// <summary>
+    /// A fixed timeout for every call that has none of its own: 1 ms to 1 day, default off. Key <c>call-timeout</c>.
+    /// </summary>
+    public TimeSpan? CallTimeout { get; set; }
+
+    /// <summary>
     /// The timeout of a call when the adaptive timeout is off, and its minimum when that does not shorten calls: 1 ms
     /// to 1 day, default 10 s. Key <c>request-timeout</c>.
     /// </summary>

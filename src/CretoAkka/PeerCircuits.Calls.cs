@@ -301,7 +301,8 @@ public sealed partial class PeerCircuits
         ArgumentNullException.ThrowIfNull(kind);
         var gate = GateForQuery(peer);
         var isShared = kind.Length == 0 || gate.Kinds.All.Length == CallKinds.Max;
-        return (gate.Kinds.Find(kind) ?? (isShared ? gate.Latency : new(gate.Peer.Settings))).Stats;
+        var stats = (gate.Kinds.Find(kind) ?? (isShared ? gate.Latency : new(gate.Peer.Settings))).Stats;
+        return stats with { Timeout = gate.Peer.Settings.CallTimeout ?? stats.Timeout };
     }
 
     /// <summary>

@@ -10,6 +10,7 @@ public sealed class StarvedCallerTests : CallingNode
 
     [Theory]
     [InlineData("")]
+    [InlineData("call-timeout = 2s")]
     [InlineData("adaptive-timeout.enabled = off, request-timeout = 2s")]
     public void A_healthy_peer_is_called_again_soon_after_this_node_was_short_of_threads(string settings)
     {

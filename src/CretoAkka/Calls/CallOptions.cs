@@ -128,6 +128,7 @@ public record CallOptions
         var adaptive = settings.AdaptiveTimeout;
         return adaptive switch
         {
+            _ when timeout == settings.CallTimeout => Section + "call-timeout",
             null => Section + "request-timeout",
             { ShortensCalls: false } when timeout == settings.RequestTimeout => Section + "request-timeout",
             _ when timeout == adaptive.BaseTimeout => Section + "adaptive-timeout.base-timeout",

@@ -130,9 +130,10 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         gate.Peer.OnCalled();
         var samples = options?.Kind is { Length: > 0 } kind ? RecorderOf(gate, kind) : gate.Latency;
         var isClosed = gate.TryAdmitFreely(out var admission);
-        var timeout = options is null && isClosed && !samples.Calls.MayLengthen(gate.Peer.Settings)
-            && !samples.MayReconnect(slots.SweptAt)
-            ? samples.Timeout
+        var settings = gate.Peer.Settings;
+        var isUsual = isClosed && !samples.Calls.MayLengthen(settings) && !samples.MayReconnect(slots.SweptAt);
+        var timeout = options is null && isUsual
+            ? settings.CallTimeout ?? samples.Timeout
             : options?.Timeout ?? TimeoutOf(gate, samples, options, isClosed);
         TimeSpan? now = isClosed ? null
             : options is { WaitsForPeer: true } or { MaxWait: not null } ? gate.AdvanceToCall()
@@ -149,6 +150,8 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         var hasFloor = options is { HasTimeoutFloor: true } && samples == gate.Latency;
         if (hasFloor)
             samples.Calls.IncludesHttp = true;
+        if (settings.CallTimeout is { } fixedTimeout && options is not { WaitsForPeer: true })
+            return fixedTimeout;
         var longest = options is { WaitsForPeer: true } ? settings.AdaptiveTimeout?.MaxTimeout : null;
         var needsBase = hasFloor || !isClosed || gate.Latency.MayReconnect(slots.SweptAt);
         return samples.Calls.Next(longest ?? samples.Timeout, settings, needsBase, slots.SweptAt);

@@ -48,8 +48,11 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     public CancellationToken Token => _cancellation.Token;
 
     /// <inheritdoc/>
-    protected override bool IsAdaptive => _options is null
-        || (_options is { Timeout: null, WaitsForPeer: false } && !(_options.HasTimeoutFloor && HasNoKind));
+    protected override bool IsAdaptive => base.IsAdaptive
+        && _options is not { WaitsForPeer: true } && !(_options is { HasTimeoutFloor: true } && HasNoKind);
+
+    /// <inheritdoc/>
+    protected override bool HasFixedTimeout => _options?.Timeout is not null || base.HasFixedTimeout;
 
     /// <summary>Returns a slot that is not in use.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)] // Inlining saves about 2 ns of the 100 ns that a call costs.
@@ -198,7 +201,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     protected override void Expire()
     {
         IsUnanswered = _options?.IsUnavailable is not null
-            || (_options?.Timeout is null && BareTimeout < Gate.Peer.Settings.AdaptiveTimeout?.BaseTimeout);
+            || (!HasFixedTimeout && BareTimeout < Gate.Peer.Settings.AdaptiveTimeout?.BaseTimeout);
         var timeout = new CircuitTimeoutException(Gate.Peer.Id, Timeout)
         {
             Setting = CallOptions.SettingOf(_options, Gate.Peer.Settings, Timeout, IsLengthened),

@@ -84,7 +84,10 @@ internal abstract class PermitSlot(SlotTable table)
     protected CallError Error { get; set; }
 
     /// <summary>Whether the running permit takes its timeout from the latencies of its kind.</summary>
-    protected virtual bool IsAdaptive => true;
+    protected virtual bool IsAdaptive => !HasFixedTimeout;
+
+    /// <summary>Whether the timeout of the running permit comes from <c>call-timeout</c> or from its caller.</summary>
+    protected virtual bool HasFixedTimeout => _timeout == Gate.Peer.Settings.CallTimeout;
 
     /// <summary>Whether the running permit has no kind.</summary>
     protected bool HasNoKind => _samples == Gate.Latency;

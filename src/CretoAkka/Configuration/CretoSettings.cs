@@ -20,11 +20,7 @@ namespace CretoAkka.Configuration;
 /// <example>
 /// <code>
 /// var reference = CretoSettings.Reference;
-/// var all = reference.Default with
-/// {
-///     RequestTimeout = TimeSpan.FromSeconds(20),
-///     AdaptiveTimeout = reference.Default.AdaptiveTimeout! with { ShortensCalls = false },
-/// };
+/// var all = reference.Default with { CallTimeout = TimeSpan.FromSeconds(20) };
 /// var settings = (reference with { Default = all }).Validate();
 /// var system = ActorSystem.Create("node", BootstrapSetup.Create().And(new PeerCircuitsSetup { Settings = settings }));
 /// </code>
@@ -147,6 +143,12 @@ public sealed record PeerSettings
     /// <c>request-timeout</c>.
     /// </summary>
     public required TimeSpan RequestTimeout { get; init; }
+
+    /// <summary>
+    /// A fixed timeout for every call that has none of its own. Null turns it off. Sessions and Asks do not use it. Key
+    /// <c>call-timeout</c>.
+    /// </summary>
+    public TimeSpan? CallTimeout { get; init; }
 
     /// <summary>Whether calls soon probe a circuit that unanswered calls opened. Key <c>early-probes</c>.</summary>
     public bool EarlyProbes { get; init; } = true;

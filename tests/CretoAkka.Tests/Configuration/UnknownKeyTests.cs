@@ -34,7 +34,6 @@ public sealed class UnknownKeyTests
     [Theory]
     [InlineData("max-failures", "failure-threshold")]
     [InlineData("reset-timeout", "timeout")]
-    [InlineData("call-timeout", "adaptive-timeout.base-timeout")]
     [InlineData("max-reset-timeout", "backoff.max")]
     [InlineData("exponentialBackoffFactor", "backoff.factor")]
     [InlineData("random-factor", "backoff.jitter")]

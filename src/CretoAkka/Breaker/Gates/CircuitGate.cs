@@ -81,13 +81,14 @@ internal sealed class CircuitGate
     public LatencyRecorder Latency { get; }
 
     /// <summary>The usual timeout of a call without a kind.</summary>
-    public TimeSpan CallTimeout => Latency.Calls.Lengthen(Latency.Timeout, Peer.Settings, Now);
+    public TimeSpan CallTimeout =>
+        Peer.Settings.CallTimeout ?? Latency.Calls.Lengthen(Latency.Timeout, Peer.Settings, Now);
 
     /// <summary>The latency statistics, with the <see cref="CallTimeout"/>.</summary>
     public LatencyStats LatencyStats => Latency.Stats with { Timeout = CallTimeout };
 
     /// <inheritdoc cref="PeerReport.NextCallTimeout"/>
-    public TimeSpan NextCallTimeout => Latency.Calls.Next(
+    public TimeSpan NextCallTimeout => Peer.Settings.CallTimeout ?? Latency.Calls.Next(
         Latency.Timeout,
         Peer.Settings,
         needsBase: !Circuit.AdmitsFreely || Latency.Calls.IncludesHttp || Latency.MayReconnect(Now),

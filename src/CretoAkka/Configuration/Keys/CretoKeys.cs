@@ -200,6 +200,8 @@ internal static class PeerKeys
             d => d.Circuit.SuccessThreshold, (d, v) => d.With(d.Circuit with { SuccessThreshold = v })),
         Key("early-probes", Choices.Switch,
             d => d.Settings.EarlyProbes, (d, v) => d with { Settings = d.Settings with { EarlyProbes = v } }),
+        Key("call-timeout", new Optional<TimeSpan>("off", Ranges.Time),
+            d => d.Settings.CallTimeout, (d, v) => d with { Settings = d.Settings with { CallTimeout = v } }),
         RequestTimeout,
         Key("mode", Modes, d => d.Circuit.Mode, (d, v) => d.With(d.Circuit with { Mode = v })),
         Key("backoff.factor", new Number(1, 100),

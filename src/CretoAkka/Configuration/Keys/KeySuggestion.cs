@@ -12,7 +12,6 @@ internal static class KeySuggestion
     private static readonly (string Theirs, string Ours)[] Synonyms =
     [
         ("max-failures", "failure-threshold"),
-        ("call-timeout", "adaptive-timeout.base-timeout"),
         ("reset-timeout", "timeout"),
         ("max-reset-timeout", "backoff.max"),
         ("exponential-backoff", "backoff.factor"),
