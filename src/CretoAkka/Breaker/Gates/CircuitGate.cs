@@ -290,19 +290,18 @@ internal sealed class CircuitGate
     /// <returns>
     /// Null if the call is admitted. Otherwise the circuit that refused the call, to pass to <see cref="Rejection"/>.
     /// </returns>
-    public Circuit? Admit(TimeSpan now, TimeSpan timeout, out Admission admission)
+    public Circuit? Admit(TimeSpan now, TimeSpan timeout, out Admission admission) =>
+        TryAdmitFreely(out admission) ? null : RefuseWhileOpen(now) ?? Probe(now, timeout, out admission);
+
+    /// <summary>Counts a refusal and returns the circuit, if it is open and no probe is due. Otherwise null.</summary>
+    public Circuit? RefuseWhileOpen(TimeSpan now)
     {
-        if (TryAdmitFreely(out admission))
-            return null;
         var circuit = _published.Circuit;
         var probeAt = _recovery.EarlyProbeAt(circuit) ?? circuit.Deadline ?? TimeSpan.MaxValue;
-        if (circuit.State == CircuitState.Open && now < probeAt && !_recovery.IsLastResort(circuit, now))
-        {
-            admission = default;
-            _counters.IncrementRejected();
-            return circuit;
-        }
-        return Probe(now, timeout, out admission);
+        if (circuit.State != CircuitState.Open || now >= probeAt || _recovery.IsLastResort(circuit, now))
+            return null;
+        _counters.IncrementRejected();
+        return circuit;
     }
 
     /// <summary>Returns whether the circuit needs a call in order to close, and would admit one now.</summary>

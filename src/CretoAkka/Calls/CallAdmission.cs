@@ -1,0 +1,84 @@
+using System.Runtime.CompilerServices;
+using Akka.Event;
+using CretoAkka.Core.Circuits;
+using CretoAkka.Gates;
+
+namespace CretoAkka.Calls;
+
+/// <summary>Decides whether a call may start, and which timeout it gets. Thread-safe.</summary>
+internal sealed class CallAdmission(NodeClock clock, SlotTable slots, ILoggingAdapter log)
+{
+    private int _hasWarnedOfKinds;
+
+    /// <summary>Returns null if the call is admitted, otherwise the circuit that refuses it.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public Circuit? Admit(CircuitGate gate, CallOptions? options, out AdmittedCall call)
+    {
+        gate.Peer.OnCalled();
+        var samples = options?.Kind is { Length: > 0 } kind ? RecorderOf(gate, kind) : gate.Latency;
+        var isClosed = gate.TryAdmitFreely(out var admission);
+        var settings = gate.Peer.Settings;
+        var isUsual = isClosed && !samples.Calls.MayLengthen(settings) && !samples.MayReconnect(slots.SweptAt);
+        var timeout = options is null && isUsual
+            ? settings.CallTimeout ?? samples.Timeout
+            : options?.Timeout ?? TimeoutOf(gate, samples, options, isClosed);
+        TimeSpan? now = isClosed ? null
+            : options is { WaitsForPeer: true } or { MaxWait: not null } ? gate.AdvanceToCall()
+            : clock.Now;
+        var refusing = now is { } at ? AdmitProbe(gate, options, at, ref timeout, out admission) : null;
+        call = new(admission, samples, now, timeout);
+        return refusing;
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)] // Keeps the common path short.
+    private TimeSpan TimeoutOf(CircuitGate gate, LatencyRecorder samples, CallOptions? options, bool isClosed)
+    {
+        var settings = gate.Peer.Settings;
+        var hasFloor = options is { HasTimeoutFloor: true } && samples == gate.Latency;
+        if (hasFloor)
+            samples.Calls.IncludesHttp = true;
+        if (settings.CallTimeout is { } fixedTimeout && options is not { WaitsForPeer: true })
+            return fixedTimeout;
+        var longest = options is { WaitsForPeer: true } ? settings.AdaptiveTimeout?.MaxTimeout : null;
+        var needsBase = hasFloor || !isClosed || gate.Latency.MayReconnect(slots.SweptAt);
+        return samples.Calls.Next(longest ?? samples.Timeout, settings, needsBase, slots.SweptAt);
+    }
+
+    private static Circuit? AdmitProbe(
+        CircuitGate gate, CallOptions? options, TimeSpan now, ref TimeSpan timeout, out Admission admission)
+    {
+        admission = new(gate.Circuit.Generation, Counter: null, HasPermit: false);
+        if (options is { WaitsForPeer: true } && gate.Circuit.Mode == CircuitMode.Automatic)
+            return null;
+        var usual = Core.Times.Max(gate.Latency.Timeout, gate.Peer.Settings.AdaptiveTimeout?.BaseTimeout ?? default);
+        // The circuit waits for a probe as long as its timeout, so that must be finite even if the caller ends it.
+        if (options?.MaxWait <= usual)
+            timeout = Core.Times.Min(timeout, NodeClock.SaturatingAdd(usual, usual));
+        if (options?.MaxWait is null || options.MaxWait <= usual)
+            return gate.Admit(now, timeout, out admission);
+        return gate.AdmitWithoutPermit(options.IsEndless ? null : (now, usual));
+    }
+
+    private LatencyRecorder RecorderOf(CircuitGate gate, string kind)
+    {
+        if (gate.Peer.Settings.AdaptiveTimeout is null)
+            return gate.Latency;
+        if (gate.Kinds.Find(kind) is { } known)
+            return known;
+        if (gate.Kinds.TryAdd(kind, gate.Peer.Settings) is { } added)
+        {
+            gate.Latency.Reader?.OnNewSamples(); // Makes the peer's sample reader pick up the new kind.
+            return added;
+        }
+        if (Interlocked.Exchange(ref _hasWarnedOfKinds, 1) == 0)
+            log.Warning(
+                "Calls to {Peer} have more than {Max} kinds. {Kind} and further kinds share the timeout of calls "
+                + "without a kind. Name fewer kinds",
+                gate.Peer.Id, CallKinds.Max, Printable.Quote(kind));
+        return gate.Latency;
+    }
+}
+
+/// <summary>The arguments of <see cref="PermitSlot.Start"/>.</summary>
+internal readonly record struct AdmittedCall(
+    Admission Admission, LatencyRecorder? Samples, TimeSpan? Now, TimeSpan Timeout);
