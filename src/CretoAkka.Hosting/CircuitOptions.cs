@@ -33,6 +33,11 @@ public abstract class CircuitOptions
     public int? SuccessThreshold { get; set; }
 
     /// <summary>
+    /// How many calls may wait for one peer: 1 to 1,000,000, default off. Key <c>max-concurrent-calls</c>.
+    /// </summary>
+    public int? MaxConcurrentCalls { get; set; }
+
+    /// <summary>
     /// A fixed timeout for every call that has none of its own: 1 ms to 1 day, default off. Key <c>call-timeout</c>.
     /// </summary>
     public TimeSpan? CallTimeout { get; set; }

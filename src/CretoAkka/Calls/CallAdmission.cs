@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Akka.Event;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Diagnostics;
 using CretoAkka.Gates;
 
 namespace CretoAkka.Calls;
@@ -12,7 +13,61 @@ internal sealed class CallAdmission(NodeClock clock, SlotTable slots, ILoggingAd
 
     /// <summary>Returns null if the call is admitted, otherwise the circuit that refuses it.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public Circuit? Admit(CircuitGate gate, CallOptions? options, out AdmittedCall call)
+    public Circuit? Admit(CircuitGate gate, CallOptions? options, out AdmittedCall call) =>
+        gate.Peer.Settings.MaxConcurrentCalls is { } max && IsLimited(gate.Circuit, options)
+            ? AdmitWithinLimit(gate, options, max, out call)
+            : AskCircuit(gate, options, out call);
+
+    /// <summary>Returns the details of a refusal by <see cref="Admit"/>, and traces it.</summary>
+    public static CircuitRejection Reject(CircuitGate gate, Circuit refusing, in AdmittedCall call)
+    {
+        var rejection = gate.Rejection(refusing, call.Now.GetValueOrDefault());
+        if (call.IsOverLimit)
+            rejection = rejection with { IsOverLimit = true, Cause = default, RetryAfter = gate.ProbeInterval };
+        CircuitTelemetry.Refuse(rejection);
+        return rejection;
+    }
+
+    private static bool IsLimited(Circuit circuit, CallOptions? options) =>
+        circuit.Mode == CircuitMode.Automatic && options is not { IsEndless: true };
+
+    // An open circuit refuses first, because it is the better explanation. The limit comes before a probe's permit,
+    // which could not be given back without an outcome.
+    [MethodImpl(MethodImplOptions.NoInlining)] // Keeps the common path short.
+    private Circuit? AdmitWithinLimit(CircuitGate gate, CallOptions? options, int max, out AdmittedCall call)
+    {
+        if (!gate.Circuit.AdmitsFreely && options is not { WaitsForPeer: true })
+        {
+            call = new() { Now = clock.Now };
+            if (gate.RefuseWhileOpen(call.Now.Value) is { } open)
+                return open;
+        }
+        if (!gate.Limit.TryAcquire(max))
+        {
+            call = new() { IsOverLimit = true };
+            ReportOverLimit(gate, max);
+            return gate.Circuit;
+        }
+        var refusing = AskCircuit(gate, options, out call);
+        if (refusing is null)
+            call = call with { Limit = gate.Limit };
+        else
+            gate.Limit.Release();
+        return refusing;
+    }
+
+    private void ReportOverLimit(CircuitGate gate, int max)
+    {
+        gate.Peer.Counters.IncrementRejected();
+        if (gate.Limit.RecordRefusal(clock.Now))
+            log.Warning(
+                "Calls to {Peer} are refused, because {Max} already wait for it. Find out why the peer is slow. If it "
+                + "is healthy, raise creto.circuit-breaker.max-concurrent-calls",
+                gate.Peer.Id, max);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private Circuit? AskCircuit(CircuitGate gate, CallOptions? options, out AdmittedCall call)
     {
         gate.Peer.OnCalled();
         var samples = options?.Kind is { Length: > 0 } kind ? RecorderOf(gate, kind) : gate.Latency;
@@ -79,6 +134,13 @@ internal sealed class CallAdmission(NodeClock clock, SlotTable slots, ILoggingAd
     }
 }
 
-/// <summary>The arguments of <see cref="PermitSlot.Start"/>.</summary>
+/// <summary>The decision about a call, with the arguments of <see cref="PermitSlot.Start"/>.</summary>
 internal readonly record struct AdmittedCall(
-    Admission Admission, LatencyRecorder? Samples, TimeSpan? Now, TimeSpan Timeout);
+    Admission Admission, LatencyRecorder? Samples, TimeSpan? Now, TimeSpan Timeout)
+{
+    /// <summary>The limit in which the call holds a place. Null if the call is not limited.</summary>
+    public CallLimit? Limit { get; init; }
+
+    /// <summary>Whether the call was refused because all places are taken.</summary>
+    public bool IsOverLimit { get; init; }
+}

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Akka.Event;
 using CretoAkka.Core.Circuits;
-using CretoAkka.Diagnostics;
 using CretoAkka.Gates;
 using CretoAkka.Metrics;
 using CretoAkka.Peers;
@@ -32,7 +31,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
             return ValueTask.FromException<T>(peers.Full(peer));
 
         return _admission.Admit(gate, options, out var call) is { } refusing
-            ? Refuse<T>(gate, refusing, call.Now.GetValueOrDefault(), options, caller)
+            ? Refuse<T>(gate, refusing, call, options, caller)
             : Start(gate, call, operation, state, options, caller);
     }
 
@@ -52,10 +51,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
             return new(CallResult<T>.Failed(peers.Full(peer)));
 
         if (_admission.Admit(gate, options, out var call) is { } refusing)
-        {
-            CircuitTelemetry.Refuse(refusing, peer);
-            return new(CallResult<T>.Refused(gate.Rejection(refusing, call.Now.GetValueOrDefault())));
-        }
+            return new(CallResult<T>.Refused(CallAdmission.Reject(gate, refusing, call)));
         var running = Start(gate, call, operation, state, options, caller);
         return running.IsCompletedSuccessfully ? new(CallResult<T>.Of(running.Result)) : Await(running);
     }
@@ -93,6 +89,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         if (call.Now is not null)
             gate.Probes?.MarkPermit();
         var slot = PlainSlot.Rent(slots);
+        slot.Limit = call.Limit;
         permit = new(slot, slot.Start(gate, call.Admission, call.Samples, call.Now ?? clock.Now, call.Timeout));
         return true;
     }
@@ -123,6 +120,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         return outcome;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ValueTask<T> Start<TState, T>(
         CircuitGate gate,
         in AdmittedCall call,
@@ -132,6 +130,27 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         CancellationToken caller)
     {
         var slot = CallSlot<T>.Rent(slots);
+        var running = Start(slot, gate, call, operation, state, options, caller);
+        // Only now may the call give up its place: an operation that blocks its caller keeps it past the timeout.
+        if (call.Limit is { } limit)
+        {
+            if (running.IsCompleted)
+                limit.Release();
+            else
+                slot.ReleaseAtEnd(limit);
+        }
+        return running;
+    }
+
+    private static ValueTask<T> Start<TState, T>(
+        CallSlot<T> slot,
+        CircuitGate gate,
+        in AdmittedCall call,
+        Func<TState, CancellationToken, ValueTask<T>> operation,
+        TState state,
+        CallOptions? options,
+        CancellationToken caller)
+    {
         var trace = call.Samples is null ? default : CallTrace.Begin(gate);
         slot.Begin(gate, call.Admission, call.Samples, call.Now, call.Timeout, options, caller, trace);
         if (call is { Samples: not null, Admission: { Counter: null, HasPermit: true } })
@@ -168,12 +187,11 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
     private static ValueTask<T> Refuse<T>(
         CircuitGate gate,
         Circuit refusing,
-        TimeSpan now,
+        in AdmittedCall call,
         CallOptions? options,
         CancellationToken caller)
     {
-        var rejection = gate.Rejection(refusing, now);
-        CircuitTelemetry.Refuse(refusing, gate.Peer.Id);
+        var rejection = CallAdmission.Reject(gate, refusing, call);
         try
         {
             switch (options)

@@ -28,6 +28,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     private CancellationTokenRegistration _registration;
     private CancellationToken _caller;
     private CallOptions? _options;
+    private CallLimit? _limit;
     private long _version;
     private bool _abandoned;
 
@@ -171,6 +172,15 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         return task;
     }
 
+    /// <summary>Frees the call's place when the call ends. The caller must not have got the call's task yet.</summary>
+    public void ReleaseAtEnd(CallLimit limit)
+    {
+        // With this fence, either the thread that ends the call finds the limit, or this thread sees the end.
+        Interlocked.Exchange(ref _limit, limit);
+        if (!IsRunning)
+            ReleasePlace();
+    }
+
     /// <inheritdoc/>
     public T GetResult(short token)
     {
@@ -281,13 +291,21 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     private void End(T result)
     {
         _registration.Dispose();
+        ReleasePlace();
         _source.SetResult(result); // Must be last: it runs the caller's continuation.
     }
 
     private void End(Exception exception)
     {
         _registration.Dispose();
+        ReleasePlace();
         _source.SetException(exception);
+    }
+
+    private void ReleasePlace()
+    {
+        if (_limit is not null)
+            Interlocked.Exchange(ref _limit, null)?.Release();
     }
 
     private Exception? Report(T result)
@@ -397,6 +415,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         _abandoned = true;
         Table.Remove(this);
         _registration.Unregister();
+        ReleasePlace();
         _source.RunContinuationsAsynchronously = true;
         try
         {
@@ -453,6 +472,9 @@ internal sealed class PlainSlot : PermitSlot
     private PlainSlot(SlotTable table)
         : base(table) => table.Add(this);
 
+    /// <summary>The limit in which the permit holds a place, if any. Set before the permit starts.</summary>
+    public CallLimit? Limit { get; set; }
+
     /// <summary>Returns a slot that is not in use.</summary>
     public static PlainSlot Rent(SlotTable table)
     {
@@ -474,6 +496,7 @@ internal sealed class PlainSlot : PermitSlot
     public CompletionReply Finish(Outcome outcome)
     {
         var reply = Report(outcome, FailureCause.Reported, Now);
+        Limit?.Release();
         var displaced = _cached;
         _cached = this;
         displaced?.Table.Release(displaced);
@@ -484,6 +507,7 @@ internal sealed class PlainSlot : PermitSlot
     protected override void Expire()
     {
         base.Expire();
+        Limit?.Release();
         Table.Release(this);
     }
 }

@@ -90,8 +90,9 @@ internal sealed class ClientCalls(PeerTable peers, CallRunner calls, SlotTable s
         if ((waitsForPeer && gate.Circuit.Mode == CircuitMode.Automatic)
             || gate.AdmitWithoutPermit() is not { } refusing)
             return new(gate);
-        CircuitTelemetry.Refuse(refusing, peer);
-        throw new CircuitOpenException(gate.Rejection(refusing, gate.Now));
+        var rejection = gate.Rejection(refusing, gate.Now);
+        CircuitTelemetry.Refuse(rejection);
+        throw new CircuitOpenException(rejection);
     }
 
     /// <summary>Starts a gRPC call so that an HTTP handler below it does not count it again.</summary>

@@ -150,6 +150,9 @@ public sealed record PeerSettings
     /// </summary>
     public TimeSpan? CallTimeout { get; init; }
 
+    /// <summary>How many calls may wait for the peer. Null for no limit. Key <c>max-concurrent-calls</c>.</summary>
+    public int? MaxConcurrentCalls { get; init; }
+
     /// <summary>Whether calls soon probe a circuit that unanswered calls opened. Key <c>early-probes</c>.</summary>
     public bool EarlyProbes { get; init; } = true;
 

@@ -14,7 +14,7 @@ public sealed class CircuitOpenException(CircuitRejection rejection) : Exception
     /// <summary>The peer that was called.</summary>
     public PeerId Peer => Rejection.Peer;
 
-    /// <summary>The state of the peer's circuit: open, or half-open with all its probes in use.</summary>
+    /// <summary>The circuit's state. It can be closed: see <see cref="CircuitRejection.IsOverLimit"/>.</summary>
     public CircuitState State => Rejection.State;
 
     /// <summary>Why the circuit last opened.</summary>
@@ -25,9 +25,11 @@ public sealed class CircuitOpenException(CircuitRejection rejection) : Exception
     /// </summary>
     public TimeSpan? RetryAfter => Rejection.RetryAfter;
 
-    private static string Describe(CircuitRejection r) => string.Create(
-        System.Globalization.CultureInfo.InvariantCulture,
-        $"The circuit of peer '{r.Peer}' is {r.State} ({r.Cause}){Wait(r.RetryAfter)}.");
+    private static string Describe(CircuitRejection r) => r.IsOverLimit
+        ? $"As many calls wait for peer '{r.Peer}' as creto.circuit-breaker.max-concurrent-calls allows."
+        : string.Create(
+            System.Globalization.CultureInfo.InvariantCulture,
+            $"The circuit of peer '{r.Peer}' is {r.State} ({r.Cause}){Wait(r.RetryAfter)}.");
 
     private static string Wait(TimeSpan? retryAfter) =>
         retryAfter is { } time ? "; retry after " + time.ToString("c") : "";

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Diagnostics;
@@ -65,13 +66,14 @@ public static class CircuitTelemetry
     }
 
     /// <summary>Records a call that the circuit refused.</summary>
-    internal static void Refuse(Circuit refusing, PeerId peer)
+    internal static void Refuse(in CircuitRejection rejection)
     {
         if (!Source.HasListeners())
             return;
         var caller = Activity.Current;
-        var call = Call(peer, refusing.State);
-        call?.SetTag("creto.outcome", "Rejected").SetStatus(ActivityStatusCode.Error, refusing.TripCause.ToString());
+        var call = Call(rejection.Peer, rejection.State);
+        var reason = rejection.IsOverLimit ? "max-concurrent-calls" : rejection.Cause.ToString();
+        call?.SetTag("creto.outcome", "Rejected").SetStatus(ActivityStatusCode.Error, reason);
         Stop(call);
         Activity.Current = caller;
     }

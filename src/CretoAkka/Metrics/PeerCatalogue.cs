@@ -47,7 +47,7 @@ public static class PeerCatalogue
         Count(
             "failure", Outcome, "Failures of the peer, including timeouts.",
             f => f.Circuit.Failures),
-        Count("rejected", "{use}", "Calls that the open circuit refused.", f => f.Circuit.Rejected),
+        Count("rejected", "{use}", "Calls that the circuit refused.", f => f.Circuit.Rejected),
         Count("neutral", Outcome, "Outcomes that say nothing about the peer.", f => f.Circuit.Neutral),
         Count(
             "stale", Outcome, "Outcomes that came too late to count.",

@@ -59,6 +59,45 @@ public sealed class InterceptorTests : HttpTest, IDisposable
     }
 
     [Theory]
+    [MemberData(nameof(UnaryKinds))]
+    public async Task The_limit_refuses_unary_calls_but_no_stream(Kind kind)
+    {
+        Circuits.UpdateSettings(Circuits.Settings.Default with { MaxConcurrentCalls = 1 });
+        var (echo, ready) = (Intercepted(), new TaskCompletionSource());
+        _service.Ready = ready.Task;
+        var waiting = CallAsync(echo, kind, options: new CallOptions().WithWaitForReady());
+        await Server.ReceivesAsync(PathOf(kind));
+        var stream = CallAsync(echo, Kind.ServerStreaming);
+
+        Assert.Equal("Unavailable CircuitOpenException", await CallAsync(echo, kind));
+
+        ready.SetResult();
+        Assert.Equal(("hello", "hello", "hello"), (await waiting, await stream, await CallAsync(echo, kind)));
+    }
+
+    [Theory]
+    [MemberData(nameof(UnaryKinds))]
+    public async Task The_call_timeout_applies_unless_a_call_has_a_deadline_or_waits_for_its_peer(Kind kind)
+    {
+        Circuits.UpdateSettings(Circuits.Settings.Default with { CallTimeout = Ms(500) });
+        var echo = Intercepted();
+
+        Assert.Equal("hello", await HoldAsync(echo, kind, 1, options: new(deadline: Distant)));
+        Assert.Equal("hello", await HoldAsync(echo, kind, 1, options: new CallOptions().WithWaitForReady()));
+        Assert.Equal("DeadlineExceeded CircuitTimeoutException", await HoldAsync(echo, kind, 1));
+    }
+
+    [Fact]
+    public async Task Deadlines_that_are_too_short_to_count_cause_one_warning()
+    {
+        var echo = Intercepted();
+        for (var i = 0; i < 20; i++)
+            await HoldAsync(echo, Kind.Unary, 0.8, "DeadlineExceeded", new(deadline: Distant));
+
+        Assert.Contains("CancellationFailsAfter", Assert.Single(Warnings), StringComparison.Ordinal);
+    }
+
+    [Theory]
     [MemberData(nameof(Kinds))]
     public async Task Unavailable_opens_the_circuit_and_the_next_call_is_refused_without_being_sent(Kind kind)
     {

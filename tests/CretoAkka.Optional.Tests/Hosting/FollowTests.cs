@@ -35,6 +35,19 @@ public sealed class FollowTests : IDisposable
     }
 
     [Fact]
+    public async Task A_reload_turns_the_call_timeout_on_and_the_limit_of_calls_off()
+    {
+        var file = Write("node.conf", "creto.circuit-breaker.peers.b.max-concurrent-calls = 1");
+        await using var node = await StartAsync(akka => akka.AddCretoHoconFile(file).WithCircuitBreakers());
+
+        Write("node.conf", "creto.circuit-breaker.peers.b.call-timeout = 1h");
+        await NextAsync();
+
+        Assert.Equal(TimeSpan.FromHours(1), node.Circuits.GetTimeout("b"));
+        Assert.All(Enumerable.Range(0, 2), permit => Assert.True(node.Circuits.TryAcquire("b", out _), $"{permit}"));
+    }
+
+    [Fact]
     public async Task A_mistake_is_named_and_keeps_the_settings_before_until_it_is_mended()
     {
         var file = Write("node.conf", "creto.circuit-breaker.timeout = 10s");

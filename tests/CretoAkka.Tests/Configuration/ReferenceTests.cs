@@ -20,6 +20,7 @@ public sealed class ReferenceTests
         { "circuit-breaker.early-probes", "off" },
         { "circuit-breaker.half-open-max-calls", "1" },
         { "circuit-breaker.success-threshold", "1" },
+        { "circuit-breaker.max-concurrent-calls", "16" },
         { "circuit-breaker.call-timeout", "2s" },
         { "circuit-breaker.request-timeout", "11s" },
         { "circuit-breaker.mode", "observe-only" },

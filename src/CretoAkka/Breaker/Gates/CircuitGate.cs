@@ -100,6 +100,9 @@ internal sealed class CircuitGate
     /// <summary>Excuses calls after a pause. The session has its own: a peer may answer it and hang on calls.</summary>
     public PauseExcuse CallExcuse { get; } = new();
 
+    /// <summary>The calls that wait for the peer. They are counted only while their number is limited.</summary>
+    public CallLimit Limit { get; } = new();
+
     /// <summary>The calls that their callers have given up since the peer last answered a call.</summary>
     public CancelledCalls Cancelled { get; } = new();
 
