@@ -18,7 +18,7 @@ public sealed class UnusedTimeoutTests
         Assert.Equal(
             $"node.conf:1:{section.Length + 26}: creto.{section}.request-timeout is 3s; expected "
             + "adaptive-timeout.shortens-calls = off with it, because the adaptive timeout replaces it "
-            + $"(did you mean creto.{section}.adaptive-timeout.base-timeout?).",
+            + $"(did you mean creto.{section}.call-timeout?).",
             Assert.Single(configuration.Warnings()).Sentence);
         Assert.Empty(configuration.Check());
     }

@@ -108,7 +108,7 @@ internal sealed class SettingsUpdater(PeerTable peers, ILoggingAdapter log)
             && Interlocked.Exchange(ref _hasWarnedOfTimeout, 1) == 0)
             log.Warning(
                 "RequestTimeout = {Timeout} does not apply to calls, because the adaptive timeout replaces it. Set "
-                + "AdaptiveTimeout.ShortensCalls to false (adaptive-timeout.shortens-calls = off)",
+                + "CallTimeout for a fixed timeout, or adaptive-timeout.shortens-calls = off for a minimum",
                 after.RequestTimeout);
     }
 

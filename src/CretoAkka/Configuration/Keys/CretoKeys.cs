@@ -151,6 +151,10 @@ internal static class PeerKeys
     public static readonly SettingKey<PeerDraft> Timeout = Key("timeout", Ranges.Time,
         d => d.Circuit.OpenTimeout, (d, v) => d.With(d.Circuit with { OpenTimeout = v }));
 
+    public static readonly SettingKey<PeerDraft> CallTimeout = Key(
+        "call-timeout", new Optional<TimeSpan>("off", Ranges.Time),
+        d => d.Settings.CallTimeout, (d, v) => d with { Settings = d.Settings with { CallTimeout = v } });
+
     public static readonly SettingKey<PeerDraft> RequestTimeout = Key("request-timeout", Ranges.Time,
         d => d.Settings.RequestTimeout, (d, v) => d with { Settings = d.Settings with { RequestTimeout = v } });
 
@@ -203,8 +207,7 @@ internal static class PeerKeys
         Key("max-concurrent-calls", new Optional<int>("off", Ranges.Count),
             d => d.Settings.MaxConcurrentCalls,
             (d, v) => d with { Settings = d.Settings with { MaxConcurrentCalls = v } }),
-        Key("call-timeout", new Optional<TimeSpan>("off", Ranges.Time),
-            d => d.Settings.CallTimeout, (d, v) => d with { Settings = d.Settings with { CallTimeout = v } }),
+        CallTimeout,
         RequestTimeout,
         Key("mode", Modes, d => d.Circuit.Mode, (d, v) => d.With(d.Circuit with { Mode = v })),
         Key("backoff.factor", new Number(1, 100),

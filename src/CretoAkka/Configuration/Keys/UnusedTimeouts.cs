@@ -46,7 +46,7 @@ internal static class UnusedTimeouts
             $"{path}.{PeerKeys.RequestTimeout.Path}",
             written,
             Expected,
-            $"{path}.{PeerKeys.BaseTimeout.Path}");
+            $"{path}.{PeerKeys.CallTimeout.Path}");
 
     // Whether the timeout was left at its default. If Akka has parsed the configuration, the origin is unknown and the
     // value may still come from reference.conf. A value that equals the default is then assumed to come from there.
