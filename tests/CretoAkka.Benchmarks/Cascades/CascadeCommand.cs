@@ -7,16 +7,22 @@ using Microsoft.Extensions.Logging;
 namespace CretoAkka.Benchmarks.Cascades;
 
 /// <summary>
-/// <c>cascade [SECONDS...]</c>: compares how breakers protect a service while one of its two dependencies is silent.
-/// Each argument is the length of the outage in one run.
+/// <c>cascade [SECONDS...]</c>: compares how breakers protect a service while one of its two dependencies fails. Each
+/// argument is the length of a silence in one run. Two more runs, of their mean length, have callers that await,
+/// and a dependency that is only slow.
 /// </summary>
 internal static class CascadeCommand
 {
     // The recovery depends on when in the open period the outage ends, so these lengths cover one such period.
     private static readonly int[] DefaultOutages = [50, 60, 70];
 
-    // Long enough to fill Polly's window of outcomes.
-    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(35);
+    // Callers that await cause no cascade, so they need no variants of the breakers.
+    private static readonly Breaker[] WithDefaults = [Breaker.None, Breaker.Akka, Breaker.Polly, Breaker.CretoAkka];
+
+    private static readonly TimeSpan SlowLatency = TimeSpan.FromSeconds(5);
+
+    // Long enough to start all services, and to fill Polly's window of outcomes.
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(45);
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(20);
 
@@ -36,32 +42,46 @@ internal static class CascadeCommand
         foreach (var seconds in outages)
         {
             await Console.Error.WriteLineAsync($"An outage of {seconds} s ...");
-            results.AddRange(await Measure(TimeSpan.FromSeconds(seconds)));
+            results.AddRange(await Measure(Fault.Silent, Callers.Blocking, TimeSpan.FromSeconds(seconds)));
         }
+        Console.WriteLine(
+            "| Fault | Callers | Breaker | First refusal, s | Most threads | Healthy in 1 s, % | Healthy refused, % "
+            + "| Recovery, s |");
+        Console.WriteLine("|---|---|---|---|---|---|---|---|");
         Print(results);
+        var mean = TimeSpan.FromSeconds(outages.Average());
+        Print(await Measure(Fault.Silent, Callers.Awaiting, mean));
+        Print(await Measure(Fault.Slow, Callers.Blocking, mean));
         return 0;
     }
 
     // The services mostly wait, so they run concurrently and share one outage.
-    private static async Task<CascadeResult[]> Measure(TimeSpan length)
+    private static async Task<CascadeResult[]> Measure(Fault fault, Callers callers, TimeSpan length)
     {
-        var outage = new Outage(Outage.Now + WarmUp, length);
-        await using var healthy = await StartDependency(isSilent: () => false);
-        await using var failing = await StartDependency(isSilent: () => outage.Contains(Outage.Now));
+        var outage = new Outage(fault, Outage.Now + WarmUp, length);
+        await using var healthy = await StartDependency(() => TimeSpan.Zero);
+        var latency = fault == Fault.Slow ? SlowLatency : Timeout.InfiniteTimeSpan;
+        await using var failing = await StartDependency(() => outage.Contains(Outage.Now) ? latency : TimeSpan.Zero);
         return await Task.WhenAll(
-            from callers in Enum.GetValues<Callers>()
             from breaker in Enum.GetValues<Breaker>()
+            where callers == Callers.Blocking || WithDefaults.Contains(breaker)
             select RunService(new(callers, breaker, new(healthy.Urls.Single()), new(failing.Urls.Single()), outage)));
     }
 
-    private static async Task<WebApplication> StartDependency(Func<bool> isSilent)
+    private static async Task<WebApplication> StartDependency(Func<TimeSpan> latency)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         var app = builder.Build();
         app.Urls.Add("http://127.0.0.1:0");
-        app.Run(request =>
-            isSilent() ? new TaskCompletionSource().Task.WaitAsync(request.RequestAborted) : Task.CompletedTask);
+        app.Run(async request =>
+        {
+            var wait = latency();
+            if (wait == TimeSpan.Zero)
+                return;
+            using var answer = new PeriodicTimer(wait);
+            await answer.WaitForNextTickAsync(request.RequestAborted);
+        });
         await app.StartAsync();
         return app;
     }
@@ -97,15 +117,13 @@ internal static class CascadeCommand
         service.Close();
     }
 
-    private static void Print(List<CascadeResult> results)
+    private static void Print(IEnumerable<CascadeResult> results)
     {
-        Console.WriteLine("| Callers | Breaker | First refusal, s | Most threads | Healthy in 1 s, % | Recovery, s |");
-        Console.WriteLine("|---|---|---|---|---|---|");
-        foreach (var runs in results.GroupBy(result => (result.Callers, result.Breaker)))
+        foreach (var runs in results.GroupBy(run => $"{run.Fault} | {run.Callers} | {run.Breaker}"))
             Console.WriteLine(
-                $"| {runs.Key.Callers} | {runs.Key.Breaker} | {Cell(runs, run => run.FirstRefusal?.TotalSeconds)} "
+                $"| {runs.Key} | {Cell(runs, run => run.FirstRefusal?.TotalSeconds)} "
                 + $"| {Cell(runs, run => run.MaxThreads)} | {Cell(runs, run => 100 * run.HealthyShare)} "
-                + $"| {Cell(runs, run => run.Recovery?.TotalSeconds)} |");
+                + $"| {Cell(runs, run => 100 * run.RefusedShare)} | {Cell(runs, run => run.Recovery?.TotalSeconds)} |");
     }
 
     // The median and the range. Null stands for something that did not happen during the run.

@@ -5,8 +5,8 @@ namespace CretoAkka.Benchmarks.Cascades;
 /// <summary>The settings of one service in one run.</summary>
 internal sealed record CascadePlan(Callers Callers, Breaker Breaker, Uri Healthy, Uri Failing, Outage Outage);
 
-/// <summary>The period in which the failing dependency accepts requests, and never answers them.</summary>
-internal sealed record Outage(TimeSpan Start, TimeSpan Length)
+/// <summary>The period in which the failing dependency has its fault.</summary>
+internal sealed record Outage(Fault Fault, TimeSpan Start, TimeSpan Length)
 {
     /// <summary>A monotonic clock that all processes of a machine share.</summary>
     public static TimeSpan Now => Stopwatch.GetElapsedTime(0);
@@ -14,6 +14,12 @@ internal sealed record Outage(TimeSpan Start, TimeSpan Length)
     public TimeSpan End => Start + Length;
 
     public bool Contains(TimeSpan time) => Start <= time && time < End;
+}
+
+internal enum Fault
+{
+    Silent,
+    Slow,
 }
 
 internal enum Callers
@@ -26,6 +32,10 @@ internal enum Breaker
 {
     None,
     Akka,
+    AkkaWithShortReset,
     Polly,
+    PollyWithLimit,
     CretoAkka,
+    CretoAkkaWithoutEarlyProbes,
+    CretoAkkaWithLimit,
 }

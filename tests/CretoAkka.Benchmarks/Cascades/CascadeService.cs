@@ -49,7 +49,7 @@ internal sealed class CascadeService(CascadePlan plan, ActorSystem system)
                 _healthy.Add(Accept(healthy, arrival));
                 _failing.Add(Accept(failing, arrival));
             }
-            else
+            else if (Outage.Now - arrival < Deadline / 10) // After a slow start, skip what has piled up.
                 Task.WaitAll(healthy(), failing()); // Warm up synchronously, so JIT delays cause no backlog.
             if (arrival >= plan.Outage.Start)
                 _maxThreads = Math.Max(_maxThreads, ThreadPool.ThreadCount);
@@ -78,11 +78,13 @@ internal sealed class CascadeService(CascadePlan plan, ActorSystem system)
     private static void Block(Task call) => call.GetAwaiter().GetResult();
 
     private CascadeResult Summarize() => new(
+        plan.Outage.Fault,
         plan.Callers,
         plan.Breaker,
         _failing.Select(r => r.Response).Where(r => r is { IsRefusal: true }).Min(r => r?.At) - plan.Outage.Start,
         _maxThreads,
         _healthy.Where(r => plan.Outage.Contains(r.Arrival)).Average(r => r.IsServed ? 1 : 0),
+        _healthy.Where(r => plan.Outage.Contains(r.Arrival)).Average(r => r.Response is { IsRefusal: true } ? 1 : 0),
         _failing[^1].IsServed ? (_failing.Last(r => !r.IsServed).Arrival - plan.Outage.End).Duration() : null);
 
     private sealed record Response(TimeSpan At, bool IsSuccess, bool IsRefusal);
@@ -98,6 +100,8 @@ internal sealed class CascadeService(CascadePlan plan, ActorSystem system)
 /// <summary>The results of one service in one run.</summary>
 /// <param name="FirstRefusal">From the start of the outage to the first refused call.</param>
 /// <param name="HealthyShare">The share of the healthy dependency's requests that were served in the outage.</param>
+/// <param name="RefusedShare">The share of those requests that their own breaker refused.</param>
 /// <param name="Recovery">From the end of the outage until the failed dependency's requests are all served.</param>
 internal sealed record CascadeResult(
-    Callers Callers, Breaker Breaker, TimeSpan? FirstRefusal, int MaxThreads, double HealthyShare, TimeSpan? Recovery);
+    Fault Fault, Callers Callers, Breaker Breaker, TimeSpan? FirstRefusal, int MaxThreads, double HealthyShare,
+    double RefusedShare, TimeSpan? Recovery);

@@ -39,6 +39,7 @@ internal sealed class CallCases(MeasuredNode node)
         };
         yield return new Comparison("call/akka", What, ours, akka, 1.67) { BytesBound = Operations.TokenBytes };
         yield return new Comparison("call/lock", What, ours, naive, 3.56) { SharesRounds = true };
+        yield return WithLimit();
 
         // A rule for slow calls makes the circuit time each call, as metrics do.
         var settings = _circuits.GetSettings(_timed);
@@ -61,7 +62,22 @@ internal sealed class CallCases(MeasuredNode node)
         yield return new Comparison("call/timed-plain-lock", Timed, timed, naive, 6.2) { SharesRounds = true };
     }
 
-    public Workload Polly => Workload.Sync("Polly breaker + timeout", PollyCalls);
+    public Workload Polly => Workload.Sync("Polly breaker + timeout", times => PollyCalls(_polly, times));
+
+    private Comparison WithLimit()
+    {
+        const int Limit = 16;
+        var (peer, polly) = (MeasuredNode.Peer(502), PollyPeer.Limited(Limit));
+        _circuits.UpdateSettings(peer, _circuits.GetSettings(peer) with { MaxConcurrentCalls = Limit });
+        return new(
+            "call/limited-polly", "the same, with a limit on concurrent calls",
+            Workload.Sync("PeerCircuits.ExecuteAsync", times => Ours(peer, times)),
+            Workload.Sync("Polly limiter + breaker + timeout", times => PollyCalls(polly, times)), 0.25)
+        {
+            Bound = Comparison.Cheaper,
+            BytesBound = Operations.TokenBytes,
+        };
+    }
 
     private void Ours(PeerId peer, int times)
     {
@@ -71,11 +87,11 @@ internal sealed class CallCases(MeasuredNode node)
         _count.Add(peer, times);
     }
 
-    private void PollyCalls(int times)
+    private void PollyCalls(ResiliencePipeline polly, int times)
     {
         var token = _caller.Token;
         for (var i = 0; i < times; i++)
-            Operations.Result(_polly.ExecuteAsync(static (s, ct) => Operations.Immediate(s, ct), i, token));
+            Operations.Result(polly.ExecuteAsync(static (s, ct) => Operations.Immediate(s, ct), i, token));
     }
 
     private void AkkaCalls(int times)

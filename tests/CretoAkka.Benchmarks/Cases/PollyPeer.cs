@@ -9,12 +9,16 @@ internal static class PollyPeer
     private static readonly TimeSpan LongestBreak = TimeSpan.FromDays(1);
 
     /// <summary>Returns a circuit breaker around a timeout, configured like this library's defaults.</summary>
-    public static ResiliencePipeline Closed() => Pipeline(TimeSpan.FromSeconds(30));
+    public static ResiliencePipeline Closed() => Pipeline(TimeSpan.FromSeconds(30), new());
+
+    /// <summary>Returns the same pipeline inside a concurrency limiter.</summary>
+    public static ResiliencePipeline Limited(int calls) =>
+        Pipeline(TimeSpan.FromSeconds(30), new ResiliencePipelineBuilder().AddConcurrencyLimiter(calls));
 
     /// <summary>Returns the same kind of pipeline, with its circuit open for a day.</summary>
     public static ResiliencePipeline Open()
     {
-        var pipeline = Pipeline(LongestBreak);
+        var pipeline = Pipeline(LongestBreak, new());
         for (var i = 0; i < 10; i++)
         {
             try
@@ -32,7 +36,7 @@ internal static class PollyPeer
         throw new InvalidOperationException("Polly's circuit did not open.");
     }
 
-    private static ResiliencePipeline Pipeline(TimeSpan breakFor) => new ResiliencePipelineBuilder()
+    private static ResiliencePipeline Pipeline(TimeSpan breakFor, ResiliencePipelineBuilder outer) => outer
         .AddCircuitBreaker(new CircuitBreakerStrategyOptions
         {
             FailureRatio = 1,
