@@ -61,7 +61,9 @@ public sealed partial class PeerCircuits
     /// calls, but <see cref="Send"/> does not wait for them.
     /// </remarks>
     /// <param name="peer">The peer that receives the message. It is added if it is unknown.</param>
-    /// <param name="payload">The message. It must be immutable.</param>
+    /// <param name="payload">
+    /// The message. When the task has completed, you may reuse its buffers, unless you added the peer as an actor.
+    /// </param>
     /// <param name="traits">
     /// How the message may be treated while its receiver is unreachable. If null, the traits declared for the message's
     /// type apply, or else <c>MessageTraits.Default</c>.

@@ -659,7 +659,7 @@ public sealed class QueueLimitTests : TwoNodes
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void SendAsync_measures_a_message_for_a_peer_without_a_session_only_if_it_must_be_queued(bool isOpen)
+    public void SendAsync_has_serialized_a_message_for_a_peer_without_a_session_when_it_returns(bool isOpen)
     {
         Start("creto.session.enabled = off");
         if (isOpen)
@@ -669,7 +669,7 @@ public sealed class QueueLimitTests : TwoNodes
         var send = A.Circuits.SendAsync("b", message).AsTask();
         Network.Settle();
 
-        Assert.Equal((true, isOpen), (send.IsCompletedSuccessfully, message.Reads > 0));
+        Assert.Equal((true, true), (send.IsCompletedSuccessfully, message.Reads > 0));
     }
 
     private static string Total(int megabytes) =>

@@ -303,7 +303,7 @@ public static class CircuitProtocol
         public object Payload { get; init; } = Payload ?? throw new ArgumentNullException(nameof(Payload));
 
         /// <summary>
-        /// Serializes the message once for all receivers of a broadcast. Null if the message is not a broadcast.
+        /// Serializes the message once for all receivers of a broadcast, or keeps the bytes that it already has.
         /// </summary>
         internal SerializeOnce? SerializeOnce { get; init; }
 

@@ -20,10 +20,7 @@ internal readonly record struct Payload(long Number, int Serializer, string Mani
 /// <param name="Serializer">The identifier of the serializer that wrote the message.</param>
 /// <param name="Manifest">The serializer's manifest, which names the message's type.</param>
 /// <param name="Data">The serialized message.</param>
-/// <param name="Message">
-/// The original message object. It is sent as it is to peers without a session, and appears in reports of the message's
-/// outcome.
-/// </param>
+/// <param name="Message">The original message object. It appears in reports of the message's outcome.</param>
 internal record Outgoing(int Serializer, string Manifest, ReadOnlyMemory<byte> Data, object Message)
 {
     // The original object, or the codec that can read it from Data, or a WeakMessage with both.
@@ -34,6 +31,9 @@ internal record Outgoing(int Serializer, string Manifest, ReadOnlyMemory<byte> D
 
     /// <summary>The original object if this message has it, and otherwise this message, to restore later.</summary>
     public object ObjectOrSelf => _message is PayloadCodec or WeakMessage ? this : _message;
+
+    /// <summary>False for a message from <see cref="Unserialized"/>, which has only its object.</summary>
+    public bool IsSerialized => Serializer != 0;
 
     /// <summary>The size of the message in bytes, as counted toward the limits of queues, windows and frames.</summary>
     public int Bytes { get; protected init; } = Data.Length + Manifest.Length;

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using Akka.Actor;
 using Akka.Dispatch.SysMsg;
+using Akka.Remote.Serialization;
 using Akka.Serialization;
 
 namespace CretoAkka.Payloads;
@@ -234,7 +235,30 @@ internal sealed class PayloadCodec(
     {
         var data = Serialization.WithTransport(
             system, (serializer, payload), static m => m.serializer.ToBinary(m.payload));
-        return new(number, Serialization.ManifestFor(serializer, payload), data, payload);
+        // Any other serializer may return memory of the message, or a buffer that it uses again.
+        var isFresh = serializer is PrimitiveSerializers or ProtobufSerializer or NewtonSoftJsonSerializer;
+        var own = isFresh ? data : data.AsSpan().ToArray();
+        return new(number, Serialization.ManifestFor(serializer, payload), own, payload);
+    }
+
+    /// <summary>
+    /// Returns a message of this node as it was when it was serialized. Returns the original object if the bytes do not
+    /// give an object of the same type.
+    /// </summary>
+    public object CopyOf(Outgoing written, bool isPlain)
+    {
+        var original = written.Message;
+        try
+        {
+            var copy = isPlain
+                ? system.Serialization.Deserialize(written.Data.ToArray(), written.Serializer, written.Manifest)
+                : Read(new(0, written.Serializer, written.Manifest, written.Data));
+            return copy?.GetType() == original.GetType() ? copy : original;
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return original; // The serializer can only write this type.
+        }
     }
 
     /// <summary>Reads a message. Returns null if this node cannot read it, or if peers may not send it.</summary>

@@ -211,8 +211,12 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         // addressee, and never a message for the relaying peer itself.
         if (held.Relayed is not null && traits.SupersedeKey is { } key)
             traits = traits with { SupersedeKey = $"{addressee.Value}\n{key}" };
-        Context.Parent.Tell(
-            new Send(best, held.Relayed ?? message.Payload, traits) { Route = message.Route }, held.Sender);
+        var redirected = new Send(best, held.Relayed ?? message.Payload, traits)
+        {
+            Route = message.Route,
+            SerializeOnce = message.SerializeOnce,
+        };
+        Context.Parent.Tell(redirected, held.Sender);
         held.Gate.Peer.Counters.Increment(held.Relayed is null ? FallbackKind.Forwarded : FallbackKind.Relayed);
         if (sendsReceipt)
             held.Sender.Tell(new Forwarded(addressee, best), held.Reference);

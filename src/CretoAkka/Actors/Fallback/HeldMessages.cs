@@ -87,14 +87,13 @@ internal sealed class HeldMessages
     {
         var (message, traits) = (held.Message, held.Message.Traits!);
         var queue = held.Relayed is null ? _forAnswers : _forRelays;
-        var once = message.SerializeOnce ?? new(_node.Codec, message.Payload);
-        if (!TryMeasure(held, once, out var bytes))
+        if (Serialize(held, out var isPlain) is not { } written)
             return null;
         var label = traits.ToLabel(now, $"{message.Peer.Value}\n{message.Route?.ToPath}");
-        held = Compact(held, once);
+        held = held with { Message = WithBytes(held, written, isPlain) };
         _entering = held;
         _enteringEnded = null;
-        var result = queue.Enqueue(held, bytes, label, now);
+        var result = queue.Enqueue(held, written.Bytes, label, now);
         PublishStats(now);
         _entering = null;
         if (result.Message is null)
@@ -168,30 +167,33 @@ internal sealed class HeldMessages
         if (payload is null)
             return null;
         var traits = send.Traits!.AfterWaiting(now - message.EnqueuedAt, _node.Settings.Fallback.MaxQueueTime);
-        return message.Item with { Message = send with { Payload = payload, Traits = traits } };
+        var bytes = send.Payload is Outgoing written
+            ? SerializeOnce.Snapshot(_node.Codec, payload, written, isPlain: false)
+            : send.SerializeOnce;
+        return message.Item with { Message = send with { Payload = payload, Traits = traits, SerializeOnce = bytes } };
     }
 
-    // In a backlog, the payload of a held message is its serialized form.
-    private HeldMessage Compact(HeldMessage held, SerializeOnce once)
+    // A held message keeps its bytes. In a backlog, they replace its payload.
+    private Send WithBytes(HeldMessage held, Outgoing written, bool isPlain) => held.Message switch
     {
-        if (!_node.Queues.HasBacklog || !held.Gate.Peer.HasSession || held.Message.Payload is Outgoing
-            || !once.TryWrite(isPlain: false, out var written, out _))
-            return held;
-        var compact = _node.Compactor.Compact(written!, held.Message.Receipt);
-        return held with { Message = held.Message with { Payload = compact, SerializeOnce = null } };
-    }
+        { Payload: Outgoing } compact => compact,
+        var send when _node.Queues.HasBacklog && held.Gate.Peer.HasSession && !isPlain =>
+            send with { Payload = _node.Compactor.Compact(written, send.Receipt), SerializeOnce = null },
+        var send => send with { SerializeOnce = SerializeOnce.Snapshot(_node.Codec, send.Payload, written, isPlain) },
+    };
 
-    private static bool TryMeasure(HeldMessage held, SerializeOnce once, out int bytes)
+    // The receiving peer is not known yet, so either format may be needed. Try the session format first, and then the
+    // plain format (for peers without a session), which supports more message types.
+    private Outgoing? Serialize(HeldMessage held, out bool isPlain)
     {
-        bytes = held.Relayed?.Payload.Bytes ?? (held.Message.Payload as Outgoing)?.Bytes ?? 0;
-        if (held.Relayed is not null || held.Message.Payload is Outgoing)
-            return true;
-        // The receiving peer is not known yet, so either format may be needed. Try the session format first, and then
-        // the plain format (for peers without a session), which supports more message types.
-        if (!once.TryWrite(isPlain: false, out var written, out _) && !once.TryWrite(isPlain: true, out written, out _))
-            return false;
-        bytes = written!.Bytes;
-        return true;
+        isPlain = false;
+        if (held.Message.Payload is Outgoing compact)
+            return compact;
+        if (held.Relayed?.Payload is { } relayed)
+            return new(relayed.Serializer, relayed.Manifest, relayed.Data, held.Message.Payload);
+        var once = held.Message.SerializeOnce ?? new(_node.Codec, held.Message.Payload);
+        isPlain = !once.TryWrite(isPlain: false, out var written, out _);
+        return isPlain && once.TryWrite(isPlain: true, out var plain, out _) ? plain : written;
     }
 
     private void Ended(Pending<HeldMessage> ended, PendingOutcome outcome)

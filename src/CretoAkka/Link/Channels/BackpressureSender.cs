@@ -43,7 +43,7 @@ internal sealed class BackpressureSender(NodeContext node, NodeClock clock)
             Traits = ReferenceEquals(traits, MessageTraits.Default)
                 ? DefaultReserved
                 : traits with { IsReserved = true },
-            SerializeOnce = new SerializeOnce(node.Codec, message.Payload),
+            SerializeOnce = new SerializeOnce(node.Codec, message.Payload) { IsSnapshot = true },
         };
         var credit = gate?.Peer.EnsureCredit();
         return credit is { IsGranted: true } && TryUseCredit(message, credit, gate!)

@@ -129,7 +129,8 @@ internal sealed class PeerChannel
     /// <seealso cref="SendQueue.Add"/>
     public IReply? Send(Send message, MessageTraits traits, IActorRef? receiptTo)
     {
-        if (!message.Receipt && Plain?.TrySendDirectly(message.Payload, traits, message.Route) == true)
+        if (!message.Receipt && Queue.MayLeaveUnserialized(message)
+            && Plain?.TrySendDirectly(message.Payload, traits, message.Route) == true)
             return null;
         Connect();
         if (message.Route is { To: not 0 } && !_gate.Peer.TakesMessages)

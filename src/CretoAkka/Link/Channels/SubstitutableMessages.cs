@@ -69,7 +69,10 @@ internal sealed class SubstitutableMessages(CircuitGate gate, NodeContext node, 
             queue.End(message, PendingOutcome.Forwarded);
             var route = (message.Item as RoutedMessage)?.Route;
             var payload = message.Item.ObjectOrSelf; // The router reads it later.
-            taken.Add(new(gate.Peer.Id, payload, left) { Route = route });
+            var bytes = message.Item.IsSerialized && payload is not Outgoing
+                ? SerializeOnce.Snapshot(node.Codec, payload, message.Item, isPlain: !gate.Peer.HasSession)
+                : null;
+            taken.Add(new(gate.Peer.Id, payload, left) { Route = route, SerializeOnce = bytes });
         }
         Array.ForEach(_classes, static waiting => waiting.Clear());
         return taken;
