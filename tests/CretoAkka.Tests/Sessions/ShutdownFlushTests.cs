@@ -102,6 +102,28 @@ public sealed class ShutdownFlushTests : VirtualNetworkTest
         Assert.Equal([1, 2], dropped.Messages.Cast<Dropped>().Select(lost => lost.Message));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_peer_that_is_back_is_waited_for_before_its_circuit_has_closed(bool areHeld)
+    {
+        var (a, b) = Joined(settings: CretoAkka.Configuration.CretoSettings.Reference);
+        b.Kill();
+        Network.Pass(Ms(5000));
+        for (var i = 0; i < 3000; i++)
+            a.Circuits.Send(B, i, areHeld ? AnyPeer : null);
+        SetLatency(Ms(50));
+        b = Network.Start("b");
+        Network.Introduce();
+        Network.PassUntil(() => b.Circuits.GetMessages(A).IsEstablished, Ms(1000));
+        Assert.NotEqual(CircuitState.Closed, a.Circuits.GetState(B));
+
+        var answer = Stop(a);
+
+        Network.PassUntil(() => IsOver(answer), Ms(5000));
+        Assert.Equal(Enumerable.Range(0, 3000).Cast<object>(), b.Received.Messages);
+    }
+
     [Fact]
     public void A_peer_that_falls_silent_is_given_up_long_before_the_time_is_over()
     {

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using CretoAkka.Channels;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Metrics;
 using CretoAkka.Payloads;
@@ -122,11 +123,13 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         ScheduleRetry();
     }
 
-    // A stopping node waits for the held messages only while a healthy peer can take them.
+    // A stopping node waits for the held messages only while a healthy peer can take them. Without one, their own
+    // circuits are the last chance.
     private void CheckShutdown()
     {
         if (_shutdown is null || (_held.AwaitsStandIn && _hasStandIn) || (!_held.IsEmpty && _peers.HasRelayingPeer()))
             return;
+        _held.ForReturningPeers(_clock.Now).ForEach(ReturnToCircuit);
         _held.End(_clock.Now);
         Context.Parent.Tell(ShutdownFlush.Done.Instance, _shutdown);
         _shutdown = null;
@@ -190,6 +193,12 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
             Timers.Cancel(Retry.Instance);
         else
             Timers.StartSingleTimer(Retry.Instance, Retry.Instance, delay);
+    }
+
+    private void ReturnToCircuit(Pending<HeldMessage> waiting)
+    {
+        if (_held.TryRemove(waiting, _clock.Now, out var held))
+            ReturnToCircuit(held, held.Message.Receipt && held.Sender.AcceptsSeveralReplies());
     }
 
     private static void ReturnToCircuit(HeldMessage held, bool isReceiptWanted) => Context.Parent.Tell(

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using CretoAkka.Channels;
+using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
@@ -119,6 +120,15 @@ internal sealed class HeldMessages
     /// <summary>Lists the messages that were meant for one peer. They stay here until they are removed.</summary>
     public IEnumerable<Pending<HeldMessage>> For(CircuitGate addressee) =>
         _forAnswers.Waiting(held => held.Gate == addressee).Concat(_forRelays.Waiting(held => held.Gate == addressee));
+
+    /// <summary>Lists the messages whose own peer has spoken lately, so that its circuit may close soon.</summary>
+    public List<Pending<HeldMessage>> ForReturningPeers(TimeSpan now)
+    {
+        return [.. _forAnswers.Waiting(MayReturn), .. _forRelays.Waiting(MayReturn)];
+
+        bool MayReturn(HeldMessage held) => held.Gate is { Circuit.Mode: CircuitMode.Automatic, IsRetired: false }
+            && !held.Gate.Peer.IsSilent(_node.Settings.Session.KeepAlive, now);
+    }
 
     /// <summary>Returns the first substitutable message that was meant for a peer. This searches the queue.</summary>
     public Pending<HeldMessage>? FirstSubstitutableFor(CircuitGate addressee) =>

@@ -285,7 +285,7 @@ internal sealed class PeerChannel
             return;
         if (Queue.Messages.Ledger is { Pending: not 0 } ledger && !_shutdown.IsPastBacklog(ledger.Ended, _gate.Now))
         {
-            if (_shutdown.ShouldWait(ledger.Ended, _session, _gate.Now))
+            if (_shutdown.ShouldWait(ledger.Ended, _session, Queue.Grace?.Began, _gate.Now))
                 return;
             Queue.EndAll(PendingOutcome.ShutDown);
         }

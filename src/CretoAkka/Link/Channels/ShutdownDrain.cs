@@ -10,7 +10,7 @@ namespace CretoAkka.Channels;
 
 /// <summary>
 /// One channel's part in a <see cref="ShutdownFlush"/>. A stopping node waits only for a peer whose circuit is closed
-/// or was opened by a stuck target, and only as long as the peer keeps acknowledging messages. Used only by the
+/// or that has spoken since it was cut off, and only as long as the peer keeps acknowledging messages. Used only by the
 /// circuit's actor.
 /// </summary>
 internal sealed class ShutdownDrain(CircuitGate gate, TimeSpan keepAlive)
@@ -50,8 +50,9 @@ internal sealed class ShutdownDrain(CircuitGate gate, TimeSpan keepAlive)
     /// The number of messages that have been delivered or dropped so far. An increase counts as progress.
     /// </param>
     /// <param name="session">The session with the peer, or null if there is none.</param>
+    /// <param name="cutOffAt">When the circuit left Closed, or null if it has not.</param>
     /// <param name="now">The current time.</param>
-    public bool ShouldWait(long ended, OutboundSession? session, TimeSpan now)
+    public bool ShouldWait(long ended, OutboundSession? session, TimeSpan? cutOffAt, TimeSpan now)
     {
         var progress = (ended, session?.AcknowledgedBytes ?? 0, session?.IsEstablished ?? false);
         if (progress != _progress)
@@ -59,7 +60,7 @@ internal sealed class ShutdownDrain(CircuitGate gate, TimeSpan keepAlive)
         var isAwaited = session is { IsEstablished: false } || now - _progressAt < MaxSilence(ended, session);
         var isReached = gate.Circuit.State == CircuitState.Closed
             || (gate.Circuit.Mode == CircuitMode.Automatic && session is { IsTargetStuck: true });
-        return isReached && isAwaited;
+        return (isReached || IsBack(cutOffAt, now)) && isAwaited;
     }
 
     /// <summary>Lets the shutdown continue, if it is waiting.</summary>
@@ -70,6 +71,10 @@ internal sealed class ShutdownDrain(CircuitGate gate, TimeSpan keepAlive)
         _asker = null;
         _timer = null;
     }
+
+    private bool IsBack(TimeSpan? cutOffAt, TimeSpan now) => gate.Circuit.Mode != CircuitMode.Quarantined
+        && (gate.Peer.Liveness.HeardAt > cutOffAt || gate.Peer.Liveness.LastAckAt > cutOffAt)
+        && !gate.Peer.IsSilent(keepAlive, now);
 
     // How long the shutdown waits without progress. The circuit of a silent peer usually opens sooner, which also ends
     // the wait. This limit does not use the circuit's adaptive timeout, which is still long for a new peer. A peer that
