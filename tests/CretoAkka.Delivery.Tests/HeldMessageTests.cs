@@ -106,20 +106,17 @@ public sealed class HeldMessageTests : TwoNodes
     }
 
     [Fact]
-    public void A_stopping_node_reports_its_held_votes_without_a_warning()
+    public void A_stopping_node_reports_its_held_votes_in_a_warning()
     {
-        Start("akka.loglevel = INFO");
+        Start();
         A.Circuits.ForceOpen("b");
         Repeat(37, i => A.Circuits.Relay("b", i));
-        var (dropped, notes) = (Subscribe<Dropped>(), Subscribe<Info>());
+        var dropped = Subscribe<Dropped>();
 
         A.Dispose();
 
         Assert.Equal(Enumerable.Range(0, 37), dropped.Messages.Cast<Dropped>().Select(drop => (int)drop.Message));
-        Assert.Contains(
-            notes.Messages.Cast<Info>(),
-            note => note.Message is LogMessage line && line.Parameters().Contains(37)
-                && line.Parameters().Contains((PeerId)"b"));
+        Assert.Single(A.Warnings, line => line.Contains("37 for b", StringComparison.Ordinal));
     }
 
     [Fact]

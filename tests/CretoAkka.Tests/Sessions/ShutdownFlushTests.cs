@@ -235,6 +235,25 @@ public sealed class ShutdownFlushTests : VirtualNetworkTest
         Assert.Equal(2, a.Circuits.GetHeldMessages().Ledger.ShutDown);
     }
 
+    [Fact]
+    public void One_warning_counts_all_messages_that_a_stop_drops()
+    {
+        var (a, _) = Joined();
+        CutUntilOpen(a);
+        a.Circuits.Send(B, "queued");
+        a.Circuits.Send(B, "held", AnyPeer);
+        AssertOver(Stop(a));
+        a.Circuits.AddPeer("c", VirtualNode.AddressOf("c"));
+        a.Circuits.Broadcast("after the flush");
+        Network.Settle();
+
+        a.Dispose();
+
+        Assert.Matches(
+            "dropped 4 .*: 3 for b, 1 for c",
+            Assert.Single(a.Warnings, line => line.Contains("dropped", StringComparison.Ordinal)));
+    }
+
     private RecordingRef Stop(VirtualNode node, TimeSpan? most = null)
     {
         var answer = new RecordingRef(node.System);

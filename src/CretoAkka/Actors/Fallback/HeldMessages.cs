@@ -163,8 +163,7 @@ internal sealed class HeldMessages
     {
         var ended = _forAnswers.EndAll(PendingOutcome.ShutDown).Concat(_forRelays.EndAll(PendingOutcome.ShutDown));
         foreach (var ofPeer in ended.GroupBy(message => message.Message.Item.Message.Peer))
-            _node.MessageLog.Ended(
-                ofPeer.Key, ofPeer.Count(), DropReporter.WhyNotForwarded(PendingOutcome.ShutDown), isExpected: true);
+            _node.MessageLog.EndedAtStop(ofPeer.Key, ofPeer.Count());
         PublishStats(now);
     }
 

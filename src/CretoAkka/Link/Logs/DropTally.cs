@@ -8,11 +8,14 @@ namespace CretoAkka.Logs;
 /// </summary>
 internal sealed class DropTally(TimeProvider time, ILoggingAdapter log)
 {
+    private const int MaxNamed = 20;
+
     private static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
 
     // An entry exists while its timer runs.
     private readonly Dictionary<(PeerId Peer, string Reason), Entry> _entries = [];
+    private readonly Dictionary<PeerId, long> _atStop = [];
     private readonly Lock _lock = new();
 
     public void Add(PeerId peer, string reason)
@@ -25,6 +28,13 @@ internal sealed class DropTally(TimeProvider time, ILoggingAdapter log)
         }
     }
 
+    /// <summary>Counts messages that this node gives up because it stops. One warning covers all of them.</summary>
+    public void AddAtStop(PeerId peer, int count)
+    {
+        lock (_lock)
+            _atStop[peer] = _atStop.GetValueOrDefault(peer) + count;
+    }
+
     /// <summary>Logs the remaining counts at once, and stops the timers.</summary>
     public void Flush()
     {
@@ -33,7 +43,20 @@ internal sealed class DropTally(TimeProvider time, ILoggingAdapter log)
             foreach (var ((peer, reason), entry) in _entries)
                 Log(peer, reason, entry);
             _entries.Clear();
+            if (_atStop.Count > 0)
+                LogStop();
+            _atStop.Clear();
         }
+    }
+
+    private void LogStop()
+    {
+        var peers = _atStop.OrderByDescending(lost => lost.Value).ThenBy(lost => lost.Key).Take(MaxNamed)
+            .Select(lost => FormattableString.Invariant($"{lost.Value} for {Printable.Line(lost.Key.Value)}"));
+        log.Warning(
+            "This node has stopped, and dropped {Count} of its messages that were not acknowledged: {Peers}. Stop a "
+            + "node only while its peers are up. If they were, raise creto.session.flush-timeout",
+            _atStop.Values.Sum(), string.Join(", ", _atStop.Count > MaxNamed ? peers.Append("...") : peers));
     }
 
     private ITimer Schedule(PeerId peer, string reason, TimeSpan delay) =>

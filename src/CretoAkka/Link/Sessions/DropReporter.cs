@@ -105,8 +105,13 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
     }
 
     /// <summary>Logs the messages that were pending when the peer was removed or this node stopped.</summary>
-    public void EndedTogether(int count, PendingOutcome outcome) =>
-        node.MessageLog.Ended(Peer, count, WhyLost(outcome), outcome == PendingOutcome.ShutDown);
+    public void EndedTogether(int count, PendingOutcome outcome)
+    {
+        if (outcome == PendingOutcome.ShutDown)
+            node.MessageLog.EndedAtStop(Peer, count);
+        else
+            node.MessageLog.Ended(Peer, count, WhyLost(outcome));
+    }
 
     /// <summary>
     /// Returns the explanation for an outcome. The last explanation is cached, because a full queue needs the same text
