@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Dispatch;
 using Akka.Dispatch.SysMsg;
 using Akka.Routing;
+using Akka.Util;
 using CretoAkka.Core.Streams;
 
 namespace CretoAkka.AkkaInternals;
@@ -39,6 +40,23 @@ internal sealed class LiveActor
         actor is ActorRefWithCell { Underlying.Props.RouterConfig: Pool } pool
             ? pool.Children.Where(HasMailbox)
             : [actor];
+
+    /// <summary>Returns whether a reference is a local group router.</summary>
+    public static bool IsGroup(IActorRef actor) => actor is ActorRefWithCell { Underlying.Props.RouterConfig: Group };
+
+    /// <summary>Returns the children of a local actor that run in this process.</summary>
+    public static IEnumerable<IActorRef> ChildrenOf(IActorRef actor) =>
+        (actor as ActorRefWithCell)?.Children.Where(HasMailbox) ?? [];
+
+    /// <summary>Returns the local actors that a routee stands for.</summary>
+    public static IEnumerable<IActorRef> ActorsOf(Routee routee) => (routee switch
+    {
+        ActorRefRoutee { Actor: var actor } => [actor],
+        ActorSelectionRoutee { Selection: var selection } => selection.Path.Aggregate(
+            (IEnumerable<IActorRef>)[selection.Anchor],
+            (found, step) => found.OfType<ActorRefWithCell>().SelectMany(actor => Select(actor, step))),
+        _ => [],
+    }).Where(HasMailbox);
 
     /// <summary>Returns the descendants of a local actor for which a message waits.</summary>
     public static IEnumerable<IActorRef> WithMessages(IActorRef parent) =>
@@ -85,6 +103,14 @@ internal sealed class LiveActor
     /// Reads the counters of the actor's mailbox. Thread-safe, but the result may be slightly out of date.
     /// </summary>
     public MailboxReading ReadMailbox() => new(Waiting: _cell.NumberOfMessages, Taken: EnvelopeNumber(_cell));
+
+    private static IEnumerable<IActorRef> Select(ActorRefWithCell from, SelectionPathElement step) => step switch
+    {
+        SelectChildName child => [from.GetSingleChild(child.Name)],
+        SelectChildPattern pattern => from.Children.Where(child => child.Path.Name.Like(pattern.PatternStr)),
+        SelectParent => [from.Parent],
+        _ => [],
+    };
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = PrivateMembers.EnvelopeNumber)]
     private static extern int EnvelopeNumber(ActorCell cell);

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Actor.Dsl;
 using Akka.Configuration;
 using Akka.Dispatch;
-using Akka.Routing;
 using CretoAkka.Channels;
 
 namespace CretoAkka.Tests.Sessions;
@@ -26,6 +25,11 @@ public sealed class OrderlyStopTests : IDisposable
     [InlineData("target")]
     [InlineData("path")]
     [InlineData("pool")]
+    [InlineData("group")]
+    [InlineData("wildcard")]
+    [InlineData("child")]
+    [InlineData("backoff")]
+    [InlineData("nested")]
     [InlineData("priority")]
     [InlineData("asks")]
     public void Two_processes_together_handle_and_answer_each_message_once(string kind)
@@ -73,6 +77,21 @@ public sealed class OrderlyStopTests : IDisposable
 
         Assert.Contains("/user/worker", Assert.Single(B.Warnings), StringComparison.Ordinal);
         Assert.Empty(A.Warnings);
+    }
+
+    [Theory]
+    [InlineData("pipeline", 0)]
+    [InlineData("hung child", 1)]
+    public void Descendants_finish_their_work_and_leave_time_to_send_the_answers(string kind, int warnings)
+    {
+        Start(kind);
+        Send(10, A.Circuits.GetActor("b"));
+
+        var flush = Stop(B);
+        _network.PassUntil(() => flush.Messages.Count > 0, Seconds(4.2));
+
+        Assert.Equal((10, warnings), (A.Received.Messages.Count, B.Warnings.Count));
+        Assert.All(B.Warnings, line => Assert.Contains(": /user/worker/hung.", line, StringComparison.Ordinal));
     }
 
     [Fact]
@@ -184,9 +203,10 @@ public sealed class OrderlyStopTests : IDisposable
         _worker = node.System.ActorOf(
             kind switch
             {
-                "pool" => worker.WithRouter(new RoundRobinPool(2)),
+                "pipeline" => Props.Create(() => new Stage(node, worker, 4)),
+                "hung child" => Props.Create(() => new HungChild(worker)),
                 "priority" => worker.WithMailbox("priority"),
-                _ => worker,
+                _ => TargetShapes.Of(kind, worker, node.System),
             },
             "worker");
     }
@@ -209,6 +229,28 @@ public sealed class OrderlyStopTests : IDisposable
             handled.Add(number);
             Sender.Tell(number);
         });
+    }
+
+    private sealed class Stage : ReceiveActor
+    {
+        public Stage(VirtualNode node, Props last, int more)
+        {
+            var next = Context.ActorOf(more == 0 ? last : Props.Create(() => new Stage(node, last, more - 1)));
+            ReceiveAsync<int>(async number =>
+            {
+                await WorkInVirtualTime(node, seconds: 0.1);
+                next.Forward(number);
+            });
+        }
+    }
+
+    private sealed class HungChild : ReceiveActor
+    {
+        public HungChild(Props worker)
+        {
+            Context.ActorOf(child => child.ReceiveAnyAsync((_, _) => new TaskCompletionSource().Task), "hung").Tell(0);
+            ReceiveAny(Context.ActorOf(worker).Forward);
+        }
     }
 
     private sealed class Store : ReceiveActor

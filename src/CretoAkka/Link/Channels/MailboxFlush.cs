@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Akka.Routing;
 using CretoAkka.AkkaInternals;
 using CretoAkka.Core.Streams;
 using CretoAkka.Payloads;
@@ -20,24 +21,31 @@ internal sealed class MailboxFlush : ReceiveActor, IWithTimers
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(20);
 
-    private readonly Dictionary<IActorRef, MailboxReading> _backlogs;
-    private readonly HashSet<IActorRef> _unfinished;
+    private readonly Dictionary<IActorRef, MailboxReading> _backlogs = [];
+    private readonly HashSet<IActorRef> _unfinished = [];
+    private readonly ActorFamilies? _families;
 
-    public static Props Props(IEnumerable<IActorRef> actors) => Akka.Actor.Props.Create(() => new MailboxFlush(actors));
+    /// <summary>Creates the actor, which begins to wait at once.</summary>
+    /// <param name="actors">The actors to wait for.</param>
+    /// <param name="followsWork">
+    /// Whether to go on until their whole <see cref="ActorFamilies"/> are idle, which may never happen.
+    /// </param>
+    public static Props Props(IEnumerable<IActorRef> actors, bool followsWork) =>
+        Akka.Actor.Props.Create(() => new MailboxFlush(actors, followsWork));
 
     /// <summary>For <see cref="Props"/> only.</summary>
-    public MailboxFlush(IEnumerable<IActorRef> actors)
+    public MailboxFlush(IEnumerable<IActorRef> actors, bool followsWork)
     {
-        _backlogs = actors.ToDictionary(actor => actor, Read);
-        _unfinished = [.. _backlogs.Keys];
+        _families = followsWork ? new(actors) : null;
         Receive<CheckDue>(_ => Check());
-        Receive<ActorIdentity>(answer =>
+        Receive<ActorIdentity>(answer => OnFinished((IActorRef)answer.MessageId));
+        Receive<Routees>(routees =>
         {
-            _unfinished.Remove((IActorRef)answer.MessageId);
-            EndIfFinished();
+            _families?.Add(routees);
+            OnFinished(Sender);
         });
         Timers.StartPeriodicTimer(CheckDue.Instance, CheckDue.Instance, Interval);
-        Check();
+        Await(actors);
     }
 
     /// <inheritdoc/>
@@ -56,26 +64,45 @@ internal sealed class MailboxFlush : ReceiveActor, IWithTimers
 
     private static MailboxReading Read(IActorRef actor) => LiveActor.Of(actor)?.ReadMailbox() ?? default;
 
+    private void Await(IEnumerable<IActorRef> actors)
+    {
+        foreach (var actor in actors.Where(_unfinished.Add))
+            _backlogs[actor] = Read(actor);
+        if (_unfinished.Count > 0)
+        {
+            Check();
+            return;
+        }
+        Context.Parent.Tell(ShutdownFlush.Done.Instance);
+        Context.Stop(Self);
+    }
+
     private void Check()
     {
         _unfinished.RemoveWhere(LiveActor.HasStopped);
         foreach (var (actor, first) in _backlogs)
         {
-            if (Read(actor) is { Waiting: > 0 } latest && latest.Taken - first.Taken < first.Waiting)
+            var latest = Read(actor);
+            if (latest.Waiting > 0 && latest.Taken - first.Taken < first.Waiting)
                 continue;
             _backlogs.Remove(actor);
+            _families?.OnCheck(actor, latest);
             if (_unfinished.Contains(actor))
-                actor.Tell(new Identify(actor));
+                actor.Tell(LiveActor.IsGroup(actor) ? GetRoutees.Instance : new Identify(actor));
         }
-        EndIfFinished();
+        ContinueIfFinished();
     }
 
-    private void EndIfFinished()
+    private void OnFinished(IActorRef actor)
     {
-        if (_unfinished.Count > 0)
-            return;
-        Context.Parent.Tell(ShutdownFlush.Done.Instance);
-        Context.Stop(Self);
+        _unfinished.Remove(actor);
+        ContinueIfFinished();
+    }
+
+    private void ContinueIfFinished()
+    {
+        if (_unfinished.Count == 0)
+            Await(_families?.Unchecked() ?? []);
     }
 
     private sealed class CheckDue : ILocalMessage, IDeadLetterSuppression

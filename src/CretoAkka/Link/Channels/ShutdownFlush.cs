@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using CretoAkka.Configuration;
+using CretoAkka.Core;
 using CretoAkka.Payloads;
 using CretoAkka.Sessions;
 using CretoAkka.Sessions.Inbound;
@@ -17,15 +18,20 @@ namespace CretoAkka.Channels;
 /// <item>The circuits send their backlog. The node still accepts messages, for peers that are stopping too.</item>
 /// <item>The node defers new messages except replies, and the receiving actors empty their mailboxes.</item>
 /// <item>The node defers replies to actors too, and the actors handle those that came meanwhile.</item>
+/// <item>The descendants and routees of those actors finish the work that was passed on to them.</item>
 /// <item>The circuits send the answers. They may pass messages to the fallback router.</item>
 /// <item>The router passes what it holds to the circuits of healthy peers, which then flush once more.</item>
 /// </list>
 /// </remarks>
 internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
 {
+    // A child may never finish, so the descendants get only this share of the remaining time.
+    private const double ShareOfDescendants = 0.8;
+
     private readonly Queue<Action> _stages;
     private readonly IActorRef _asker;
     private int _awaited;
+    private IActorRef? _abandoned;
 
     /// <summary>Creates the actor, which begins the flush at once.</summary>
     /// <param name="circuits">The actors of all circuits. They are enumerated anew for each stage.</param>
@@ -41,10 +47,12 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
     public ShutdownFlush(
         IEnumerable<IActorRef> circuits, IActorRef router, Recipients recipients, Begin begin, IActorRef asker)
     {
+        var deadline = Now + begin.Timeout;
         _stages = new([
             () => Request(circuits, new Begin(begin.Timeout / 2) { IsBacklogOnly = true }),
             .. DrainWith(Intake.Replies),
             .. DrainWith(Intake.RepliesToAsks),
+            () => AwaitDescendants(recipients, Times.Max(deadline - Now, TimeSpan.Zero) * ShareOfDescendants),
             () => Request(circuits, begin),
             () => Request([router], begin),
             () => Request(circuits, begin),
@@ -52,8 +60,13 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
         _asker = asker;
         Receive<object>(answer => answer is Done or ActorIdentity, _ =>
         {
-            _awaited--;
-            Advance();
+            if (!Sender.Equals(_abandoned))
+                OnAnswer();
+        });
+        Receive<Abandon>(wait =>
+        {
+            Context.Stop(_abandoned = wait.Actor);
+            OnAnswer();
         });
         Receive<TimeOver>(_ => End());
         Timers.StartSingleTimer(TimeOver.Instance, TimeOver.Instance, begin.Timeout);
@@ -63,12 +76,14 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
         [
             () => recipients.Intake = intake,
             () => Request(circuits, new Identify(null)), // Each circuit finishes the frame that it is delivering.
-            () => AwaitMailboxes(recipients),
+            () => AwaitMailboxes(recipients, followsWork: false),
         ];
     }
 
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
+
+    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     /// <summary>Makes the circuits of a supervisor flush during a coordinated shutdown.</summary>
     /// <param name="system">The actor system.</param>
@@ -93,6 +108,13 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
         });
     }
 
+    private void OnAnswer()
+    {
+        Timers.Cancel(nameof(Abandon));
+        _awaited--;
+        Advance();
+    }
+
     private void Advance()
     {
         while (_awaited == 0 && _stages.TryDequeue(out var stage))
@@ -110,11 +132,15 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
         }
     }
 
-    private void AwaitMailboxes(Recipients recipients)
+    private IActorRef AwaitMailboxes(Recipients recipients, bool followsWork)
     {
         _awaited++;
-        Context.ActorOf(MailboxFlush.Props(recipients.All).WithDispatcher(Context.Props.Dispatcher));
+        var props = MailboxFlush.Props(recipients.All, followsWork);
+        return Context.ActorOf(props.WithDispatcher(Context.Props.Dispatcher));
     }
+
+    private void AwaitDescendants(Recipients recipients, TimeSpan time) =>
+        Timers.StartSingleTimer(nameof(Abandon), new Abandon(AwaitMailboxes(recipients, followsWork: true)), time);
 
     private void End()
     {
@@ -135,6 +161,8 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
     {
         public static readonly Done Instance = new();
     }
+
+    private sealed record Abandon(IActorRef Actor) : ILocalMessage;
 
     private sealed class TimeOver : ILocalMessage
     {
