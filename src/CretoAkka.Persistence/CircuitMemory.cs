@@ -11,6 +11,9 @@ namespace CretoAkka.Persistence;
 /// </summary>
 public static class CircuitMemory
 {
+    // How long a node that stops waits for its last snapshot.
+    private static readonly TimeSpan SaveTimeout = TimeSpan.FromSeconds(10);
+
     /// <summary>
     /// Restores the state that the previous process stored, and stores each change from now on. Call this method once,
     /// and only if you provide the settings in code instead of in <c>creto.memory</c>.
@@ -33,7 +36,7 @@ public static class CircuitMemory
         var restoration = new Restoration();
         var memory = system.SystemActorOf(
             MemoryActor.Props(circuits.Memory, store, $"{circuits.Self}/{name}", TimeOf(system), restoration), name);
-        ShutdownTasks.Get(system).Add(phase => phase.Ask(memory, MemoryActor.SaveNow.Instance));
+        ShutdownTasks.Get(system).Add(phase => phase.Ask(memory, MemoryActor.SaveNow.Instance, SaveTimeout));
         if (!restoration.Wait(settings.RestoreTimeout))
             system.Log.Error(
                 "The stored circuits are not loaded after {Timeout}. Until they are, quarantined peers get messages "

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Reflection;
 using Akka.Actor;
+using Akka.Configuration;
 
 namespace CretoAkka.AkkaInternals;
 
@@ -19,8 +20,8 @@ internal static class ShutdownOrder
     private const string Last = CoordinatedShutdown.PhaseActorSystemTerminate;
 
     /// <summary>
-    /// Moves a phase to just before the phase that stops the actor system. An unknown phase is added first, with the
-    /// timeout of that final phase.
+    /// Moves a phase to just before the phase that stops the actor system. An unknown phase is added first, as the
+    /// configuration describes it now.
     /// </summary>
     /// <returns>False if this version of Akka stores its phases differently. Nothing is changed in that case.</returns>
     public static bool TryPlaceLast(CoordinatedShutdown shutdown, string phase)
@@ -29,12 +30,16 @@ internal static class ShutdownOrder
         if (type.GetField("OrderedPhases", Hidden)?.GetValue(shutdown) is not List<string> order
             || type.GetField("_knownPhases", Hidden)?.GetValue(shutdown) is not HashSet<string> known
             || type.GetProperty("Phases", Hidden)?.GetValue(shutdown) is not IDictionary phases
-            || !phases.Contains(Last))
+            || ReadPhases(shutdown) is not { } configured)
             return false;
-        phases[phase] ??= phases[Last];
+        phases[phase] ??= configured[phase];
         known.Add(phase);
         order.Remove(phase);
         order.Insert(order.IndexOf(Last), phase);
         return true;
     }
+
+    private static IDictionary? ReadPhases(CoordinatedShutdown shutdown) => typeof(CoordinatedShutdown)
+        .GetMethod("PhasesFromConfig", BindingFlags.Static | BindingFlags.NonPublic, [typeof(Config)])
+        ?.Invoke(null, [shutdown.System.Settings.Config.GetConfig("akka.coordinated-shutdown")]) as IDictionary;
 }

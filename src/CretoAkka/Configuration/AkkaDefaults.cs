@@ -21,29 +21,15 @@ internal static class AkkaDefaults
     // actor system has started.
     private static readonly string[] Sections = ["actor", "coordinated-shutdown"];
 
-    private static readonly TimeSpan Margin = TimeSpan.FromSeconds(1);
-
     /// <summary>Adds the settings as a fallback to the configuration of a running actor system.</summary>
     /// <remarks>
     /// The library's serializer is added through the configuration, not in code. Akka recreates all serializers from
     /// the configuration whenever an extension such as Akka.Persistence adds its own, and would lose a serializer that
     /// was added in code. This method preserves the serializers that the application has added in code.
     /// </remarks>
-    /// <param name="system">The actor system.</param>
-    /// <param name="flushTimeout">
-    /// How long a stopping node waits for its queued messages to be sent. The timeout of the shutdown phase that sends
-    /// them is raised if it is too short for this wait.
-    /// </param>
-    public static void Inject(ExtendedActorSystem system, TimeSpan flushTimeout)
+    public static void Inject(ExtendedActorSystem system)
     {
-        var reference = CretoConfiguration.Reference;
-        var timeout = $"{Phases}.{FlushPhase}.timeout";
-        if (flushTimeout + Margin > reference.ToConfig().GetTimeSpan(timeout))
-        {
-            var longer = FormattableString.Invariant($"{(flushTimeout + Margin).TotalMilliseconds:0}ms");
-            reference = reference.WithValue(timeout, longer, "creto.session.flush-timeout");
-        }
-        var config = reference.ToConfig();
+        var config = CretoConfiguration.Reference.ToConfig();
         var akka = new HoconObject();
         foreach (var section in Sections)
             akka.Items[section] = config.GetValue($"akka.{section}");

@@ -78,14 +78,6 @@ public sealed class SettingsSourceTests : IDisposable
         Assert.Equal(7, circuits.Settings.Default.Circuit.FailureThreshold);
     }
 
-    [Fact]
-    public void A_long_flush_timeout_extends_the_shutdown_phase_that_flushes()
-    {
-        Start("creto.session.flush-timeout = 50s");
-
-        Assert.Equal(Seconds(51), CoordinatedShutdown.Get(_system).Timeout(AkkaDefaults.FlushPhase));
-    }
-
     private string Write(string text) => _folder.Write(Texts.Name, text);
 
     private PeerCircuits Start(string text)

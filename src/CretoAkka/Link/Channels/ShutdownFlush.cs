@@ -104,7 +104,7 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
                     timeout, phase.Name, $"{AkkaDefaults.Phases}.{phase.Name}.timeout");
             }
             var time = timeout < phase.MaxWait ? timeout : phase.MaxWait;
-            phase.Ask(supervisor, new Begin(time));
+            phase.Ask(supervisor, new Begin(time), time);
         });
     }
 

@@ -114,15 +114,16 @@ internal sealed class ShutdownPhase
     /// </summary>
     public TimeSpan MaxWait => Timeout > 2 * Margin ? Timeout - Margin : Timeout / 2;
 
-    /// <summary>Adds a task that sends a message to an actor, and waits until it answers or has stopped.</summary>
-    public void Ask(IActorRef actor, object message) => _shutdown.AddTask(Name, actor.Path.Name, async () =>
-    {
-        if (LiveActor.HasStopped(actor))
+    /// <summary>Adds a task that sends a message to an actor, and gives it a limited time to answer.</summary>
+    public void Ask(IActorRef actor, object message, TimeSpan time) =>
+        _shutdown.AddTask(Name, actor.Path.Name, async () =>
+        {
+            if (LiveActor.HasStopped(actor))
+                return Akka.Done.Instance;
+            await Task.WhenAny(actor.Ask<object>(message, time + Margin), _shutdown.System.WhenTerminated)
+                .Unwrap().ConfigureAwait(false);
             return Akka.Done.Instance;
-        await Task.WhenAny(actor.Ask<object>(message, Timeout), _shutdown.System.WhenTerminated)
-            .Unwrap().ConfigureAwait(false);
-        return Akka.Done.Instance;
-    });
+        });
 
     // Returns whether Akka knows the flush phase, and another phase depends on it. Akka may not know the phase because
     // it reads the phases only once, and Akka.Cluster may have created the coordinated shutdown before the circuits
