@@ -10,7 +10,7 @@ public sealed class DropWarningTests : TwoNodes
     [Fact]
     public void The_warnings_count_every_dropped_message_and_come_at_most_once_a_minute()
     {
-        Start();
+        Start("creto.circuit-breaker.fallback.grace-period = 0s");
         A.Circuits.ForceOpen("b");
         Send(0, 3000, Bulk);
         Pass(1.1);

@@ -134,12 +134,14 @@ public sealed class HeldMessageTests : TwoNodes
     }
 
     [Fact]
-    public void Votes_for_a_peer_that_is_forced_open_get_no_grace_period()
+    public void Votes_for_a_peer_that_is_forced_open_get_the_grace_period()
     {
         StartOpen("max-queue-size = 4");
 
         Repeat(10, i => A.Circuits.Relay("b", i));
 
+        Assert.Equal(10, Held.Queued);
+        Pass(122);
         Assert.Equal(4, Held.Queued);
     }
 

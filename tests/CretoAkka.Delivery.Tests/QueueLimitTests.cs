@@ -90,7 +90,7 @@ public sealed class QueueLimitTests : TwoNodes
     public void The_default_of_a_queue_applies_at_once_without_a_grace_period()
     {
         Start(Total(200));
-        A.Circuits.ForceOpen("b");
+        A.Circuits.ReportEvidence("b", Quorums.EvidenceKind.Equivocation);
         SendMegabytes("b", 100, Bulk);
 
         Assert.Equal((67, 33), (Stats.Queued, Stats.Ledger.Overflowed));
@@ -581,10 +581,10 @@ public sealed class QueueLimitTests : TwoNodes
     }
 
     [Theory]
-    [InlineData("an operator")]
-    [InlineData("an operator, after the session")]
-    [InlineData("evidence")]
-    public void The_number_of_messages_is_limited_at_once_if_no_failure_has_opened_the_circuit(string opener)
+    [InlineData("an operator", 3000)]
+    [InlineData("an operator, after the session", 3000)]
+    [InlineData("evidence", 1000)]
+    public void An_operator_gives_a_peer_the_grace_period_and_evidence_does_not(string opener, int kept)
     {
         Start();
         if (opener.EndsWith("session", StringComparison.Ordinal))
@@ -595,6 +595,9 @@ public sealed class QueueLimitTests : TwoNodes
             A.Circuits.ReportEvidence("b", Quorums.EvidenceKind.Equivocation);
         Send(0, 3000, Bulk);
 
+        Assert.Equal(kept, Stats.Queued);
+        Cut(true);
+        Pass(122);
         Assert.Equal(1000, Stats.Queued);
     }
 

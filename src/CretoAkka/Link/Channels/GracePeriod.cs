@@ -104,7 +104,7 @@ internal sealed class GracePeriod(FallbackSettings limits, TimeSpan began, TimeS
     // With a drain rate, failed calls count only on a detour, because each probe to a peer that hangs would time out
     // behind the larger backlog.
     private bool HasGrace(Circuit circuit, Peer peer) => circuit.OpenedBy == OutcomeSource.Session
-        || (circuit.Mode == CircuitMode.Automatic && peer.HasSession
+        || (circuit.Mode != CircuitMode.Quarantined && peer.HasSession
             && (limits.DrainRate == 0 || peer.Session.Carrier is not null));
 
     private bool IsBack(TimeSpan now) => Times.Since(_return?.GraceBegan, now) < FullLength;

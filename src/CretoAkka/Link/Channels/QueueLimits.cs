@@ -13,7 +13,7 @@ namespace CretoAkka.Channels;
 /// Applies the limits of a <see cref="GracePeriod"/> to one peer's queue, and enforces the byte limit that all queues
 /// share. Used only by the actor of the peer's circuit.
 /// </summary>
-/// <remarks>A circuit that is held open gets no grace, nor does a local actor that has stopped.</remarks>
+/// <remarks>A quarantined peer gets no grace, nor does a local actor that has stopped.</remarks>
 internal sealed class QueueLimits(
     CircuitGate gate, NodeContext node, OutboundQueue<Outgoing> queue, QueueAccount account)
 {
@@ -44,7 +44,7 @@ internal sealed class QueueLimits(
         var isCutOff = isStoppedActor || (Grace is not null && !circuit.AdmitsFreely);
         if (account.IsCutOff != isCutOff)
             account.Switch(queue.Unreserved());
-        var grace = circuit.Mode == CircuitMode.Automatic ? Grace : null;
+        var grace = circuit.Mode != CircuitMode.Quarantined ? Grace : null;
         var bounds = !isCutOff ? Settings.BoundsOf(isPauseOver: false, isGraceOver: false)
             : isStoppedActor || grace is null ? QueueBounds.BytesAndCount
             : grace.BoundsAt(now);
