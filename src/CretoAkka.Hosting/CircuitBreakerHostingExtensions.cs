@@ -146,6 +146,7 @@ public static class CircuitBreakerHostingExtensions
     private static void Start(AkkaConfigurationBuilder builder)
     {
         builder.AddHocon(AkkaSection(builder.Configuration.GetOrElse(Config.Empty)), HoconAddMode.Append);
+        HostShutdown.AddTo(builder);
         builder.WithActors(static (system, registry) =>
             registry.Register<PeerSupervisor>(PeerCircuits.Get(system).Supervisor));
     }

@@ -1,0 +1,44 @@
+using Akka.Actor;
+using Akka.Hosting;
+using CretoAkka.Testing;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace CretoAkka.Hosting.Tests;
+
+[Trait("Decision", "D27")]
+public sealed class HostShutdownTests
+{
+    private const string Hook = "akka.coordinated-shutdown.run-by-clr-shutdown-hook";
+
+    [Theory]
+    [InlineData("akka {}", false)]
+    [InlineData(Hook + " = on", true)]
+    public async Task Akka_handles_signals_only_if_the_user_says_so(string hocon, bool handles)
+    {
+        await using var node = await Node.StartAsync(
+            (akka, _) => akka.AddHocon(hocon, HoconAddMode.Append).WithCircuitBreakers());
+
+        Assert.Equal(handles, node.System.Settings.Config.GetBoolean(Hook));
+    }
+
+    [Fact]
+    public async Task Calls_work_while_the_host_stops_until_half_of_its_timeout_has_passed()
+    {
+        await using var node = await Node.StartAsync(
+            (akka, _) => akka.WithCircuitBreakers().WithVirtualTime(),
+            services: all => all.Configure<HostOptions>(host => host.ShutdownTimeout = Seconds(8)));
+        var (time, shutdown) = (VirtualCircuits.Of(node.System), CoordinatedShutdown.Get(node.System));
+        var mayEnd = new TaskCompletionSource<Akka.Done>();
+        shutdown.AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "test", () => mayEnd.Task);
+
+        node.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
+        time.Pass(Seconds(3.9));
+        Assert.Null(shutdown.ShutdownReason);
+        await node.Circuits.ExecuteAsync("store", _ => Task.CompletedTask);
+        time.Pass(Seconds(0.2));
+        mayEnd.SetResult(Akka.Done.Instance);
+
+        await node.System.WhenTerminated.WaitAsync(Await.Limit);
+    }
+}
