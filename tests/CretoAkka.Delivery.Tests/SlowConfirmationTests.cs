@@ -235,7 +235,7 @@ public sealed class SlowConfirmationTests : TwoNodes
     }
 
     [Fact]
-    public void A_silent_target_is_not_probed_with_a_vote_that_waits_for_a_relay()
+    public void A_silent_target_is_probed_with_a_vote_that_no_peer_can_relay()
     {
         Send(0, 1);
         Pass(3);
@@ -243,7 +243,7 @@ public sealed class SlowConfirmationTests : TwoNodes
         A.Circuits.Relay("b", 1);
         Pass(10);
 
-        Assert.Equal((1, 1), (_got.Count, A.Circuits.GetHeldMessages().Queued));
+        Assert.Equal((2, 0), (_got.Count, A.Circuits.GetHeldMessages().Queued));
     }
 
     [Fact]
@@ -309,7 +309,7 @@ public sealed class SlowConfirmationTests : TwoNodes
         Assert.InRange(
             Stats.Outstanding + Stats.Ledger.Delivered - 1,
             isCut ? 0 : 1,
-            isCut ? 0 : isSubstitutable ? 1 : A.EventsOf<CircuitOpened>().Count);
+            isCut ? 0 : isSubstitutable ? 2 : A.EventsOf<CircuitOpened>().Count);
     }
 
     [Fact]

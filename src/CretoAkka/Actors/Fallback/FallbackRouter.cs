@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using CretoAkka.Channels;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
@@ -24,12 +25,14 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     // interval, because a relaying peer refuses a large backlog.
     private static readonly TimeSpan RoomInterval = TimeSpan.FromMilliseconds(20);
 
+    // Shorter than the default delivery timeout, or the circuit would close when the last probe is given up.
+    private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(10);
+
     private readonly Alternatives _peers;
     private readonly HeldMessages _held;
     private readonly NodeClock _clock;
     private readonly Ranking _forAnswers;
     private readonly Ranking _forRelays;
-    private readonly HashSet<CircuitGate> _probed = []; // These have got a message as a probe in their outage.
     private bool _hasStandIn;
     private IActorRef? _shutdown; // The flush that waits for the held messages to leave.
 
@@ -51,6 +54,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         Receive<CircuitHasClosed>(closed => OnClosed(closed.Gate));
         Receive<ReturningMessages>(Return);
         Receive<ProbeMessageWanted>(wanted => SendProbe(wanted.Gate));
+        Receive<NextProbeAllowed>(next => next.Gate.Peer.Actor.Tell(next));
         Receive<AdvanceWatermark>(mark => _held.AdvanceWatermark(mark, clock.Now));
         Receive<ShutdownFlush.Begin>(_ =>
         {
@@ -99,7 +103,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
 
     private void OnClosed(CircuitGate gate)
     {
-        _probed.Remove(gate);
+        Timers.Cancel(new NextProbeAllowed(gate));
         Return(new(gate, _held, _peers));
         DispatchHeld();
     }
@@ -163,19 +167,21 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
 
     private Ranking RankingFor(HeldMessage held) => held.Relayed is null ? _forAnswers : _forRelays;
 
-    // If all messages are substitutable and wait here, the peer gets none that it could confirm, and stays cut off.
-    // But it may really hang, and the message would then be lost. So it gets only one, and none meant for another peer.
+    // If all messages for a peer wait here, it gets none that it could confirm, and stays cut off. But it may really
+    // hang, and the message would then be lost. So it gets few, and only those that no other peer can take.
     // A peer without a session has no pings, and needs one of its messages for each probe.
     private void SendProbe(CircuitGate gate)
     {
-        if ((gate.Peer.HasSession && _probed.Contains(gate)) || _peers.HasStandIn())
+        var next = new NextProbeAllowed(gate);
+        if (Timers.IsTimerActive(next) || _peers.HasRelayingPeer())
             return;
         _held.Expire(_clock.Now);
-        if (_held.FirstSubstitutableFor(gate) is not { } next || !_held.TryRemove(next, _clock.Now, out var held))
+        var job = _peers.HasStandIn() ? null : _held.FirstFor(gate, isRelay: false);
+        if ((job ?? _held.FirstFor(gate, isRelay: true)) is not { } probe)
             return;
-        _probed.RemoveWhere(static other => other.IsRetired);
-        _probed.Add(gate);
-        ReturnToCircuit(held, held.Message.Receipt && held.Sender.AcceptsSeveralReplies());
+        ReturnToCircuit(probe);
+        if (gate.Peer.HasSession)
+            Timers.StartSingleTimer(next, next, ProbeInterval);
     }
 
     private void ChooseLimits()
@@ -233,6 +239,9 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
 
     /// <summary>Asks the router for one held message, as a probe that could close a peer's circuit.</summary>
     internal sealed record ProbeMessageWanted(CircuitGate Gate) : ILocalMessage;
+
+    /// <summary>Tells a circuit that it may ask for another probe. Also the key of the timer until then.</summary>
+    internal sealed record NextProbeAllowed(CircuitGate Gate) : ILocalMessage, IDeadLetterSuppression;
 
     /// <summary>Tells the router that a peer is healthy again.</summary>
     internal sealed record CircuitHasClosed(CircuitGate Gate) : ILocalMessage;

@@ -130,9 +130,9 @@ internal sealed class HeldMessages
             && !held.Gate.Peer.IsSilent(_node.Settings.Session.KeepAlive, now);
     }
 
-    /// <summary>Returns the first substitutable message that was meant for a peer. This searches the queue.</summary>
-    public Pending<HeldMessage>? FirstSubstitutableFor(CircuitGate addressee) =>
-        _forAnswers.Waiting(held => held.Gate == addressee).FirstOrDefault();
+    /// <summary>Returns the first message that was meant for a peer. This searches the queue.</summary>
+    public Pending<HeldMessage>? FirstFor(CircuitGate addressee, bool isRelay) =>
+        (isRelay ? _forRelays : _forAnswers).Waiting(held => held.Gate == addressee).FirstOrDefault();
 
     /// <summary>Removes a waiting message. Returns false if it cannot be read again.</summary>
     public bool TryRemove(Pending<HeldMessage> message, TimeSpan now, [NotNullWhen(true)] out HeldMessage? held)
