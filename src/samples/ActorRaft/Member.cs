@@ -9,7 +9,7 @@ internal static class Member
 {
     public static readonly string[] Names = ["node-1", "node-2", "node-3"];
 
-    public static async Task StartAsync(string self, string[] ports, bool isPlain)
+    public static async Task<ActorSystem> StartAsync(string self, string[] ports, bool isPlain)
     {
         var remoting = $$"""
             akka { loglevel = WARNING, actor.provider = remote, remote.log-remote-lifecycle-events = off }
@@ -28,6 +28,7 @@ internal static class Member
             raft.Tell(new Start(RaftCircuits.Connect(system, Names, AddressOf)));
         }
         Console.WriteLine("is ready");
+        return system;
 
         string PortOf(string name) => ports[Array.IndexOf(Names, name)];
 

@@ -9,14 +9,24 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using System.Threading.Channels;
 using ActorRaft;
 
 if (args is ["member", var self, var portList, .. var options])
 {
     new Thread(ExitWithParent) { IsBackground = true }.Start();
-    await Member.StartAsync(self, portList.Split(','), isPlain: options is ["--plain"]);
-    await Task.Delay(Timeout.Infinite);
+    var system = await Member.StartAsync(self, portList.Split(','), isPlain: options is ["--plain"]);
+    using var ctrlC = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
+    using var sigterm = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
+    await system.WhenTerminated;
+    return 0;
+
+    void Stop(PosixSignalContext signal)
+    {
+        signal.Cancel = true;
+        _ = system.Terminate();
+    }
 }
 if (args is not ([] or ["--plain"]))
 {

@@ -66,6 +66,12 @@ internal sealed class TutorialReader(PackageFeed feed) : IAsyncDisposable
 
     public async Task StopAsync(string node)
     {
+        if (!OperatingSystem.IsWindows())
+        {
+            _nodes[node].Terminate();
+            await _nodes[node].ExitAsync();
+            Assert.True(_nodes[node].HasSaid("Remoting shut down"), _nodes[node].AllOutput);
+        }
         await _nodes[node].DisposeAsync();
         _nodes.Remove(node);
     }
@@ -78,7 +84,8 @@ internal sealed class TutorialReader(PackageFeed feed) : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await StopAllAsync();
+        foreach (var node in _nodes.Values)
+            await node.DisposeAsync();
         _ports.Dispose();
     }
 

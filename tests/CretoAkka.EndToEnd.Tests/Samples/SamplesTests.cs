@@ -6,7 +6,7 @@ namespace CretoAkka.EndToEnd.Tests.Samples;
 public sealed class SamplesTests
 {
     [UnixFact]
-    public async Task Bare_nodes_of_hocon_alone_tell_each_other_and_end_by_ctrl_c()
+    public async Task Bare_nodes_of_hocon_alone_tell_each_other_and_end_by_ctrl_c_or_sigterm()
     {
         using var files = new NodeFiles();
         await using var one = BuiltSample.Start("BareNode", files.Write("node-1", "node-2", NodeFiles.OpensSoon));
@@ -19,7 +19,7 @@ public sealed class SamplesTests
         await two.DeliversAsync("node-1", 5);
 
         one.Interrupt();
-        two.Interrupt();
+        two.Terminate();
         Assert.Equal((0, 0), (await one.ExitAsync(), await two.ExitAsync()));
     }
 
@@ -98,7 +98,7 @@ public sealed class SamplesTests
         await again.SaysAsync("the first vote: ");
         await again.DeliversAsync("node-1", 20);
         one.Interrupt();
-        again.Interrupt();
+        again.Terminate();
         Assert.Equal((0, 0), (await one.ExitAsync(), await again.ExitAsync()));
     }
 
