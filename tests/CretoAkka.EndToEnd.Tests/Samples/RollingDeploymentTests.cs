@@ -44,27 +44,32 @@ public sealed class RollingDeploymentTests : IAsyncLifetime
     public async Task An_orderly_rollout_under_load_loses_and_repeats_nothing()
     {
         var program = await BusyClusteredNode.BuildAsync(_folder);
-        foreach (var member in Members)
-            await StartAsync(member, downs: false, "Up", program);
+        var old = Members.ToDictionary(member => member, member => Start(member, downs: false, program));
+        await Task.WhenAll(old.Values.Select(process => process.SaysAsync("sent ")));
 
         foreach (var member in Members)
         {
-            var (old, others) = (_nodes[member].Process, Members.Except([member]).ToArray());
-            old.Signal(SigTerm);
-            await old.ExitAsync();
+            var others = Members.Except([member]).ToArray();
+            old[member].Signal(SigTerm);
+            await old[member].ExitAsync();
             await FreshNumberAsync(others[0], others[1], skip: 20 * BusyClusteredNode.GreetingsPerSecond);
-            await StartAsync(member, downs: false, "Up", program);
-
-            foreach (var (sender, witness) in others.Zip([others[1], others[0]]))
-            {
-                var latest = await FreshNumberAsync(sender, witness);
-                await _nodes[member].Process.ThatAsync(() => Numbers(sender, member)[^1] > latest, "catches up");
-                var numbers = Numbers(sender, member);
-                Assert.Equal(Enumerable.Range(Numbers(sender, old)[^1] + 1, numbers.Count), numbers);
-            }
+            await Start(member, downs: false, program).SaysAsync("is Healthy");
         }
-        AssertNoGapWithinAProcess();
+
+        foreach (var sender in Members)
+        foreach (var receiver in Members.Except([sender]))
+        {
+            await _nodes[sender].Process.SaysAsync("sent ");
+            int[] sent = [.. SentBy(old[sender]), .. SentBy(_nodes[sender].Process)];
+            int[] Received() => [.. Numbers(sender, old[receiver]), .. Numbers(sender, receiver)];
+            await _nodes[receiver].Process.ThatAsync(() => Received().Length >= sent.Length, "catches up");
+            Assert.Equal(sent, Received()[..sent.Length]);
+        }
     }
+
+    private static IEnumerable<int> SentBy(ChildProcess process) => Enumerable.Range(1, int.Parse(
+        process.Lines.Last(line => line.StartsWith("sent ", StringComparison.Ordinal))["sent ".Length..],
+        CultureInfo.InvariantCulture));
 
     private async Task DeployAsync(int signal, bool downs)
     {
@@ -102,7 +107,17 @@ public sealed class RollingDeploymentTests : IAsyncLifetime
     }
 
     // Waits until the cluster has given the new process a status, and it and the others hear each other.
-    private async Task StartAsync(int member, bool downs, string status, string program = "ClusteredNode")
+    private async Task StartAsync(int member, bool downs, string status)
+    {
+        var process = Start(member, downs, "ClusteredNode");
+        var (port, others) = (_nodes[member].Port, _nodes.Keys.Except([member]));
+        await process.ThatAsync(
+            () => _started.Exists(leader => leader.HasSaid($":{port}] to [{status}]")), $"is {status}");
+        await Task.WhenAll(
+            others.SelectMany(other => new[] { FreshNumberAsync(member, other), FreshNumberAsync(other, member) }));
+    }
+
+    private ChildProcess Start(int member, bool downs, string program)
     {
         var port = NodeFiles.FreePort();
         var others = _nodes.Keys.Except([member]).ToList();
@@ -118,10 +133,7 @@ public sealed class RollingDeploymentTests : IAsyncLifetime
             "--node", $"node-{member}", "--port", $"{port}", "--seeds", string.Join(',', seeds), "--hocon", hocon);
         _started.Add(process);
         _nodes[member] = (process, port);
-        await process.ThatAsync(
-            () => _started.Exists(leader => leader.HasSaid($":{port}] to [{status}]")), $"is {status}");
-        await Task.WhenAll(
-            others.SelectMany(other => new[] { FreshNumberAsync(member, other), FreshNumberAsync(other, member) }));
+        return process;
     }
 
     // Returns a number that was sent after this call. The very next one to arrive may have been on its way already.
