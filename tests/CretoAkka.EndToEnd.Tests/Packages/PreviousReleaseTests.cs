@@ -72,10 +72,15 @@ public sealed class PreviousReleaseTests(PackageFeed feed)
     }
 
     [HistoryFact]
-    public async Task A_node_of_1_4_0_keeps_the_messages_that_a_stopping_node_defers()
+    public Task A_node_of_1_4_0_keeps_the_messages_that_a_stopping_node_defers() => RestartBesideAsync("f17b65f0");
+
+    [HistoryFact]
+    public Task A_node_of_1_5_0_keeps_the_messages_that_a_stopping_node_defers() => RestartBesideAsync("1ec22cd4");
+
+    private async Task RestartBesideAsync(string commit)
     {
         var (before, today) = await BuildBothAsync(
-            "f17b65f0", ["CretoAkka"], "tests/CretoAkka.EndToEnd.Tests/Packages/OrderlyStop.cs.in");
+            commit, ["CretoAkka"], "tests/CretoAkka.EndToEnd.Tests/Packages/OrderlyStop.cs.in");
         var port = $"{NodeFiles.FreePort()}";
         await using var sender = Command.StartDotNet(Path.GetDirectoryName(before)!, before, "sender", "0", port);
         List<string> handled = [];
