@@ -107,7 +107,8 @@ public sealed class CretoConfiguration
     /// Returns the whole configuration, including the section akka, as a <c>Config</c> for an actor system.
     /// </summary>
     /// <exception cref="CretoConfigurationException">A substitution cannot be resolved.</exception>
-    public Config ToConfig() => AkkaHocon.Export(TlsDefaults.Apply((ObjectNode)Resolver().Resolve()!));
+    public Config ToConfig() =>
+        AkkaHocon.Export(TlsDefaults.Apply((ObjectNode)Resolver().Resolve()!), [.. FileWarnings()]);
 
     /// <summary>
     /// Creates the actor system of one node, and starts its circuits. The node's own address under
@@ -129,10 +130,12 @@ public sealed class CretoConfiguration
     /// Returns the configuration without the values of <c>reference.conf</c>, to be combined with other HOCON.
     /// </summary>
     /// <param name="without">The name of a top-level section to leave out, or null.</param>
-    internal Config ToOwnConfig(string? without = null)
+    /// <param name="warnings">Warnings for the circuits to log when they read the result.</param>
+    internal Config ToOwnConfig(string? without = null, IReadOnlyList<ConfigurationProblem>? warnings = null)
     {
         var own = Own((ObjectNode)Resolver().Resolve()!);
-        return AkkaHocon.Export(without is null ? own : own with { Fields = own.Fields.Remove(without) });
+        var rest = without is null ? own : own with { Fields = own.Fields.Remove(without) };
+        return AkkaHocon.Export(rest, warnings ?? []);
     }
 
     /// <summary>The files that were read, and included files that were missing.</summary>
@@ -251,7 +254,7 @@ public sealed class CretoConfiguration
     internal IEnumerable<ConfigurationProblem> FileWarnings()
     {
         var whole = Whole();
-        return whole.AllWarnings.Distinct().Concat(WrittenTwice.Find(whole));
+        return whole.AllWarnings.Concat(WrittenTwice.Find(whole)).Distinct();
     }
 
     /// <summary>Returns every key below <c>creto</c> that has a value, sorted by key.</summary>

@@ -21,8 +21,12 @@ internal static class AkkaHocon
             imported.Merge(section);
         if (OptionalIn(root) is { } name)
             imported.Warnings.Add(Misread(name, origin));
+        imported.Warnings.AddRange(ExportedIn(root).Select(value => value.Warnings).Distinct().SelectMany(all => all));
         return imported;
     }
+
+    private static IEnumerable<ExportedLiteral> ExportedIn(HoconValue value) => value.Values.OfType<ExportedLiteral>()
+        .Concat(value.Values.OfType<HoconObject>().SelectMany(section => section.Items.Values).SelectMany(ExportedIn));
 
     // Returns the name X of the first ${?X}, or null if there is none.
     private static string? OptionalIn(HoconValue value)
@@ -42,8 +46,9 @@ internal static class AkkaHocon
         + $" {nameof(CretoConfiguration)}.{nameof(CretoConfiguration.WithFile)}, or AddCretoHoconFile in a host",
         found: null);
 
-    /// <summary>Converts a configuration to Akka's type.</summary>
-    public static Config Export(ObjectNode node) => new(new HoconRoot(ExportValue(node)));
+    /// <summary>Converts a configuration to Akka's type. An import finds its origins and warnings again.</summary>
+    public static Config Export(ObjectNode node, IReadOnlyList<ConfigurationProblem> warnings) =>
+        new(new HoconRoot(ExportValue(node, warnings)));
 
     private static HoconExpression Import(HoconValue value, ConfigurationOrigin origin)
     {
@@ -91,6 +96,8 @@ internal static class AkkaHocon
     {
         HoconArray list => new ArrayExpression([.. list.Select(item => Import(item, origin))], origin),
         HoconSubstitution other => new SubstitutionExpression([], [.. other.Path.Split('.')], Optional: false, origin),
+        ExportedLiteral own when !CretoConfiguration.IsReference(own.Origin) =>
+            new TextExpression(own.Value, own.Origin) { IsImported = true },
         HoconLiteral literal => new TextExpression(literal.Value, origin),
         _ => new TextExpression(element.GetString() ?? "", origin),
     };
@@ -99,23 +106,25 @@ internal static class AkkaHocon
         new([], [.. (name as HoconLiteral)?.Value.Split('.') ?? [""]], Optional: true, origin);
 
     /// <summary>Converts a value to Akka's type.</summary>
-    public static HoconValue ExportValue(ConfigurationNode node)
+    public static HoconValue ExportValue(ConfigurationNode node) => ExportValue(node, []);
+
+    private static HoconValue ExportValue(ConfigurationNode node, IReadOnlyList<ConfigurationProblem> warnings)
     {
         var value = new HoconValue();
         value.AppendValue(node switch
         {
-            ObjectNode section => ExportSection(section),
+            ObjectNode section => ExportSection(section, warnings),
             ArrayNode list => ExportList(list),
-            _ => new HoconLiteral { Value = ((TextNode)node).Text },
+            _ => new ExportedLiteral(node.Origin, warnings) { Value = ((TextNode)node).Text },
         });
         return value;
     }
 
-    private static HoconObject ExportSection(ObjectNode section)
+    private static HoconObject ExportSection(ObjectNode section, IReadOnlyList<ConfigurationProblem> warnings)
     {
         var exported = new HoconObject();
         foreach (var (key, child) in section.Fields)
-            exported.Items[key] = ExportValue(child);
+            exported.Items[key] = ExportValue(child, warnings);
         return exported;
     }
 
@@ -124,5 +133,15 @@ internal static class AkkaHocon
         var exported = new HoconArray();
         exported.AddRange(list.Items.Select(ExportValue));
         return exported;
+    }
+
+    // Akka copies a Config and its sections when it merges them, but keeps the values. So each value carries its
+    // origin, and the warnings that can no longer be found from the final values.
+    private sealed class ExportedLiteral(ConfigurationOrigin origin, IReadOnlyList<ConfigurationProblem> warnings)
+        : HoconLiteral
+    {
+        public ConfigurationOrigin Origin => origin;
+
+        public IReadOnlyList<ConfigurationProblem> Warnings => warnings;
     }
 }

@@ -10,6 +10,9 @@ internal sealed record TextExpression(string Text, ConfigurationOrigin Origin) :
 {
     /// <summary>Whether the text is the unquoted word <c>null</c>.</summary>
     public bool IsNull { get; init; }
+
+    /// <summary>Whether the text was read earlier, and has come back through Akka's <c>Config</c>.</summary>
+    public bool IsImported { get; init; }
 }
 
 /// <summary><c>null</c>: unsets a value. Only the default from <c>reference.conf</c> remains.</summary>

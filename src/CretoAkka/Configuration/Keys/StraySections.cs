@@ -77,6 +77,7 @@ internal static class MisspeltRoot
         let written = field.Value[^1]
         // Configuration that Akka has read belongs to the application, and may have sections of other libraries.
         where distance is > 0 and <= Near && written.Origin != ConfigurationOrigin.Unknown
+        where written is not TextExpression { IsImported: true }
         select ConfigurationProblem.OfNode(
             written.Origin, HoconText.Segment(field.Key), ObjectNode.Empty, "a known section", CretoKeys.Root);
 }

@@ -33,7 +33,8 @@ internal static class WrittenTwice
     }
 
     private static bool IsOverridden(TextExpression earlier, TextExpression later) =>
-        earlier.Origin.Line > 0 && earlier.Origin.Source == later.Origin.Source && earlier.Text != later.Text;
+        earlier is { Origin.Line: > 0, IsImported: false }
+        && earlier.Origin.Source == later.Origin.Source && earlier.Text != later.Text;
 
     private static ConfigurationProblem Problem(string key, ConfigurationOrigin earlier, ConfigurationOrigin later)
     {
