@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Actor.Setup;
-using Akka.Configuration;
 using Akka.TestKit;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
@@ -67,9 +66,8 @@ public sealed class VirtualCircuits
     /// </param>
     /// <param name="hocon">HOCON that overrides the configuration of Akka and of this library.</param>
     public static ActorSystemSetup Setup(CretoSettings? settings = null, string hocon = "") => ActorSystemSetup.Create(
-        BootstrapSetup.Create().WithConfig(ConfigurationFactory.ParseString(hocon)
-            .WithFallback(ConfigurationFactory.ParseString(Virtual))
-            .WithFallback(TestKitBase.DefaultConfig)),
+        BootstrapSetup.Create().WithConfig(
+            TestHocon.Read(Virtual, (hocon, nameof(hocon))).WithFallback(TestKitBase.DefaultConfig)),
         new PeerCircuitsSetup { Settings = settings, Time = new VirtualTime() });
 
     /// <summary>

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Configuration;
 using Akka.Remote;
 using CretoAkka.AkkaInternals;
 using CretoAkka.Authentication;
@@ -100,7 +99,7 @@ public sealed class VirtualNetwork : IDisposable
     {
         if (_nodes.TryGetValue(name, out var before))
             before.Dispose();
-        var config = ConfigurationFactory.ParseString(hocon).WithFallback(ConfigurationFactory.ParseString(Hocon));
+        var config = TestHocon.Read(VirtualNode.Quiet, (Hocon, nameof(Hocon)), (hocon, nameof(hocon)));
         var node = _nodes[name] = new VirtualNode(this, name, settings, config, Authenticators(name), replica);
         if (before is { IsKilled: true })
             Announce(name, static (here, there) => new AssociatedEvent(here, there, inbound: false));

@@ -16,7 +16,7 @@ namespace CretoAkka.Testing;
 /// </summary>
 public sealed class VirtualNode : IDisposable
 {
-    private const string Quiet = $$"""
+    internal const string Quiet = $$"""
         akka.scheduler.implementation = "{{VirtualScheduler.TypeName}}"
         akka.loglevel = WARNING
         akka.stdout-loglevel = OFF
@@ -54,7 +54,7 @@ public sealed class VirtualNode : IDisposable
         // waiting for a task, or may run on a dispatcher that does not count.
         if (network.Queue is null && replica is null && !Dispatching.Any(config.HasPath))
             _running = new();
-        System = CreateSystem(config.WithFallback(Quiet), ActorSystemSetup.Create(circuits));
+        System = CreateSystem(config, ActorSystemSetup.Create(circuits));
         time.Follow(System);
         if (network.Nodes.GetValueOrDefault(name) is { IsKilled: true })
             Scheduler.Step(network.Now);
