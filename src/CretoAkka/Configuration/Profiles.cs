@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Reflection;
 using CretoAkka.Configuration.Hocon;
+using CretoAkka.Configuration.Values;
 
 namespace CretoAkka.Configuration;
 
@@ -32,6 +33,9 @@ internal static class Profiles
     public static ObjectExpression? Find(string name, ImmutableArray<string> under) => Names.Contains(name)
         ? HoconFile.ReadText(Text(name), $"profile {name}", under)
         : null;
+
+    /// <summary>Returns the profile whose name is nearly this one, or null.</summary>
+    public static string? Like(string name) => NearestKey.Close(name.ToLowerInvariant(), Names);
 
     private static string Text(string name)
     {

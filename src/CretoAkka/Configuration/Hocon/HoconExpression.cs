@@ -153,7 +153,13 @@ internal sealed record ObjectExpression(ConfigurationOrigin Origin) : HoconExpre
 }
 
 /// <summary>A resolved value.</summary>
-internal abstract record ConfigurationNode(ConfigurationOrigin Origin);
+internal abstract record ConfigurationNode(ConfigurationOrigin Origin)
+{
+    /// <summary>Returns the values in this node that are no sections, with their paths below the given one.</summary>
+    public IEnumerable<(string Path, ConfigurationNode Value)> Leaves(string path) => this is ObjectNode section
+        ? section.Fields.SelectMany(inner => inner.Value.Leaves($"{path}.{HoconText.Segment(inner.Key)}"))
+        : [(path, this)];
+}
 
 /// <summary>
 /// The value of a <see cref="NullExpression"/>. The node is kept until all sections are merged, so that it hides older

@@ -104,18 +104,23 @@ internal sealed class HoconFile
     {
         var nothing = new ObjectExpression(at);
         nothing.Files.AddRange(Missing(path, at));
+        var hint = Profiles.Like(Path.GetFileNameWithoutExtension(path)) is { } profile
+            ? $" (did you mean the profile \"{profile}\"?)"
+            : "";
         nothing.Warnings.Add(ConfigurationProblem.OfText(
             at,
-            $"there is no file {Printable.Quote(path)}, so nothing is included; write include required(...) to make"
-            + " that an error",
+            $"there is no file {Printable.Quote(path)}, so nothing is included{hint}; write include required(...) to"
+            + " make that an error",
             found: null));
         return nothing;
     }
 
+    // A text cannot include files. But a missing file is skipped, as it would be in a file with this text.
     private static ObjectExpression IncludeProfile(
         string file, bool isRequired, ImmutableArray<string> under, ConfigurationOrigin at) =>
-        Profiles.Find(file, under)
-        ?? throw Refuse(at, $"only a file can include a file, here {Printable.Quote(file)}");
+        Profiles.Find(file, under) ?? (isRequired || Find(file) is not null
+            ? throw Refuse(at, $"only a file can include a file, here {Printable.Quote(file)}")
+            : Skip(file, at));
 
     private static string ReadText(string full, string path, ConfigurationOrigin at)
     {

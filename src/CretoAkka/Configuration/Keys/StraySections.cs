@@ -16,7 +16,7 @@ internal static class StraySections
     /// </summary>
     public static IEnumerable<ConfigurationProblem> Find(ObjectNode root) =>
         from section in Candidates(root)
-        let first = Leaves("", section.Value)
+        let first = section.Value.Leaves("")
             .OrderBy(leaf => leaf.Value.Origin.Line)
             .ThenBy(leaf => leaf.Value.Origin.Column)
             .FirstOrDefault()
@@ -36,12 +36,17 @@ internal static class StraySections
                 continue;
             if (SettingsReader.AllKeys.IsSection(key))
                 yield return (key, $"{key}.", section);
-            else if (key != CretoKeys.Root && string.Equals(key, CretoKeys.Root, StringComparison.OrdinalIgnoreCase))
+            else if (key != CretoKeys.Root && IsMeantAsRoot(key, section))
                 yield return (key, "", section);
             else if (key == "akka" && section.Fields.GetValueOrDefault(CretoKeys.Root) is ObjectNode inside)
                 yield return ($"akka.{CretoKeys.Root}", "", inside);
         }
     }
+
+    // A name that is merely similar, such as crypto, counts only if the section holds one of our keys.
+    private static bool IsMeantAsRoot(string key, ObjectNode section) =>
+        string.Concat(key.Where(char.IsLetterOrDigit)).ToLowerInvariant() is CretoKeys.Root or "cretoakka"
+        || (MisspeltRoot.IsNear(key) && section.Leaves("").Any(leaf => IsKnown(leaf.Path[1..])));
 
     private static ConfigurationProblem Problem(string section, string within, string path, ConfigurationNode value)
     {
@@ -59,11 +64,6 @@ internal static class StraySections
     private static bool IsKnown(string path) =>
         SettingsReader.AllKeys.Find(path) is not null
         || SettingsReader.AllKeys.Names.Any(names => path.StartsWith($"{names}.", StringComparison.Ordinal));
-
-    private static IEnumerable<(string Path, ConfigurationNode Value)> Leaves(string path, ConfigurationNode node) =>
-        node is ObjectNode section
-            ? section.Fields.SelectMany(field => Leaves($"{path}.{HoconText.Segment(field.Key)}", field.Value))
-            : [(path, node)];
 }
 
 /// <summary>Finds sections whose name is almost <c>creto</c>. Everything in them would be ignored silently.</summary>
@@ -71,12 +71,13 @@ internal static class MisspeltRoot
 {
     private const int Near = 2;
 
+    public static bool IsNear(string key) => NearestKey.Distance(key, CretoKeys.Root) is > 0 and <= Near;
+
     public static IEnumerable<ConfigurationProblem> Find(ObjectExpression whole) =>
         from field in whole.Fields
-        let distance = NearestKey.Distance(field.Key, CretoKeys.Root)
         let written = field.Value[^1]
         // Configuration that Akka has read belongs to the application, and may have sections of other libraries.
-        where distance is > 0 and <= Near && written.Origin != ConfigurationOrigin.Unknown
+        where IsNear(field.Key) && written.Origin != ConfigurationOrigin.Unknown
         where written is not TextExpression { IsImported: true }
         select ConfigurationProblem.OfNode(
             written.Origin, HoconText.Segment(field.Key), ObjectNode.Empty, "a known section", CretoKeys.Root);
