@@ -136,12 +136,12 @@ internal sealed class HostedFile(string path)
 }
 
 /// <summary>
-/// Detects a source of .NET's configuration that has lost all its values, as happens when its file is broken or
+/// Detects a source of the circuits' settings that has lost all its values, as happens when its file is broken or
 /// missing. Reloading the settings then would replace those values with defaults. Not thread-safe.
 /// </summary>
 internal sealed class SourceGuard
 {
-    private readonly List<(string Name, Func<bool> HasValues)> _sources = [];
+    private readonly List<(string Name, Func<bool> HasValues, Func<bool> HasSettings)> _sources = [];
 
     // Indexes into _sources. Names would not do, because several providers can have the same name.
     private readonly HashSet<int> _filled = [];
@@ -153,22 +153,28 @@ internal sealed class SourceGuard
         foreach (var section in sections)
         {
             var name = section is IConfigurationSection { Path: var path } ? $"Section {path}" : "The configuration";
-            _sources.Add((name, () => section.GetChildren().Any()));
+            _sources.Add((name, () => section.GetChildren().Any(), () => section.GetChildren().Any()));
         }
+        var paths = sections.Select(section => (section as IConfigurationSection)?.Path).ToList();
         foreach (var provider in root?.Providers ?? [])
-            _sources.Add(($"{provider}", () => provider.GetChildKeys([], parentPath: null).Any()));
+        {
+            bool HasKeys(string? below) => provider.GetChildKeys([], below).Any();
+            _sources.Add(($"{provider}", () => HasKeys(below: null), () => paths.Exists(HasKeys)));
+        }
         Emptied();
     }
 
     /// <summary>
-    /// Returns the name of a source that had values and is now empty, or null if there is no such source.
+    /// Returns the name of a source that had settings and is now empty, or null if there is no such source.
     /// </summary>
     public string? Emptied()
     {
-        foreach (var (index, (name, hasValues)) in _sources.Index())
+        foreach (var (index, (name, hasValues, hasSettings)) in _sources.Index())
         {
-            if (hasValues())
+            if (hasSettings())
                 _filled.Add(index);
+            else if (hasValues())
+                _filled.Remove(index);
             else if (_filled.Contains(index))
                 return name;
         }
