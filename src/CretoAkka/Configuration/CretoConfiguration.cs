@@ -124,6 +124,7 @@ public sealed class CretoConfiguration
     /// A setting is invalid, the node is not listed, or it would not have the name and address that its peers use.
     /// </exception>
     /// <exception cref="ArgumentException">The name is empty, or a setup would replace this configuration.</exception>
+    /// <exception cref="AggregateException">The node cannot listen. The inner exception says why.</exception>
     public ActorSystem CreateNode(string name, params Setup[] setups) => ListedNode.Create(this, name, setups);
 
     /// <summary>

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Actor.Setup;
 
@@ -25,7 +26,7 @@ internal static class ListedNode
         var own = ListeningAt(listed, named);
         own.CheckAkka();
         var bootstrap = BootstrapSetup.Create().WithConfig(own.ToConfig());
-        var system = ActorSystem.Create(listed.System, ActorSystemSetup.Create([bootstrap, new Name(name), .. setups]));
+        var system = Listen(listed, ActorSystemSetup.Create([bootstrap, new Name(name), .. setups]));
         try
         {
             // Akka.Remote drops the messages for any other address.
@@ -55,6 +56,23 @@ internal static class ListedNode
         settings.Node is "" && system.Settings.Setup.Get<Name>() is { HasValue: true } name
             ? settings with { Node = name.Value.Text }
             : settings;
+
+    // Akka wraps the cause in five AggregateExceptions. The outer type stays, because a program may catch it.
+    private static ActorSystem Listen(Address address, ActorSystemSetup setup)
+    {
+        try
+        {
+            return ActorSystem.Create(address.System, setup);
+        }
+        catch (AggregateException nested) when (SocketErrorIn(nested) is { } cause)
+        {
+            throw new AggregateException(
+                $"This node cannot listen at {address}. Free the port, or correct the address in {Peers}.", cause);
+        }
+    }
+
+    private static SocketException? SocketErrorIn(Exception? error) =>
+        error is null ? null : error as SocketException ?? SocketErrorIn(error.InnerException);
 
     private static Address AddressOf(string name, CretoSettings settings)
     {

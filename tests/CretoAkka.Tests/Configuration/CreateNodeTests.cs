@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Akka.Actor;
 using CretoAkka.Configuration;
 
@@ -26,6 +28,22 @@ public sealed class CreateNodeTests
 
         Assert.NotNull(PeerCircuits.Find(b));
         Assert.Equal("a", await PeerCircuits.Get(a).GetActor("b").Ask<string>("who", Await.Limit));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("include \"sockets\"")]
+    public void A_taken_port_gives_one_message_with_the_address_and_the_cause(string transport)
+    {
+        var address = ActorPath.Parse(_group.ToSettings().Peers["a"].Address!).Address;
+        using var other = new TcpListener(IPAddress.Loopback, address.Port!.Value);
+        other.Start();
+
+        var error = Assert.Throws<AggregateException>(() => _group.WithText(transport, "more").CreateNode("a"));
+
+        var cause = Assert.IsType<SocketException>(Assert.Single(error.InnerExceptions));
+        Assert.StartsWith($"This node cannot listen at {address}.", error.Message, StringComparison.Ordinal);
+        Assert.Contains(cause.Message, error.Message, StringComparison.Ordinal);
     }
 
     [Theory]
