@@ -391,8 +391,10 @@ public sealed class VirtualNetwork : IDisposable
             m.Sender.Tell(message, ActorRefs.NoSender);
         else if (message is AssociationEvent)
             node.System.EventStream.Publish(message);
+        else if (message is PlainReply reply)
+            reply.Recipient.Tell(reply.Message, new RemoteSender(node, m.From, m.Sender));
         else
-            node.Replica.Tell(message, ActorRefs.NoSender);
+            node.Replica.Tell(message, new RemoteSender(node, m.From, m.Sender));
     }
 
     private static Func<object> Written(object message)
@@ -454,9 +456,17 @@ internal sealed class VirtualTransport(VirtualNetwork network, VirtualNode from,
 internal sealed class RemoteSender(VirtualNode at, string from, IActorRef origin)
     : DirectActorRef(PathOf(origin, from), ((ExtendedActorSystem)at.System).Provider)
 {
-    protected override void TellInternal(object message, IActorRef sender) =>
-        at.Send(from, message, origin);
+    protected override void TellInternal(object message, IActorRef sender)
+    {
+        if (message is SessionProtocol.ISessionMessage)
+            at.Send(from, message, origin);
+        else
+            at.Send(from, new PlainReply(origin, message), sender ?? at.System.DeadLetters);
+    }
 
     private static ActorPath PathOf(IActorRef actor, string node) =>
         (new RootActorPath(VirtualNode.RootOf(node)) / actor.Path.Elements).WithUid(actor.Path.Uid);
 }
+
+/// <summary>A message without a session, for the actor that sent an earlier one.</summary>
+internal sealed record PlainReply(IActorRef Recipient, object Message);
