@@ -246,5 +246,5 @@ internal sealed class StampedStore(ArrivalLog executed) : IStateMachine
     public Bytes Snapshot() => _store.Snapshot();
 
     /// <inheritdoc/>
-    public bool TryRestore(ReadOnlySpan<byte> snapshot) => _store.TryRestore(snapshot);
+    public bool TryRestore(Bytes snapshot) => _store.TryRestore(snapshot);
 }

@@ -41,11 +41,7 @@ internal sealed class ReplicatedState(IStateMachine store)
         var head = new ByteWriter();
         head.Digest(History);
         Clients.Write(head);
-        var content = store.Snapshot();
-        var whole = new ByteWriter(head.Length + content.Length);
-        whole.Rest(head.Take());
-        whole.Rest(content);
-        return whole.Take();
+        return Bytes.Join(head.Take(), store.Snapshot());
     }
 
     /// <summary>Restores a snapshot. Returns false and changes nothing if the snapshot is invalid.</summary>
@@ -55,7 +51,7 @@ internal sealed class ReplicatedState(IStateMachine store)
         var history = reader.Digest();
         var clients = ClientTable.Read(ref reader);
         var rest = reader.Rest();
-        if (reader.Failed || !store.TryRestore(rest.Span))
+        if (reader.Failed || !store.TryRestore(rest))
             return false;
         (History, Clients) = (history, clients);
         return true;

@@ -6,11 +6,6 @@ namespace CretoAkka.Pbft.Durability;
 /// <summary>Encodes and decodes durable records.</summary>
 internal static class RecordCodec
 {
-    private const int UsualBytes = 128;
-
-    // Room for the largest proof of a checkpoint, so that a large state is copied once.
-    private const int ProofBytes = 64 + (MessageLimits.Replicas * (MessageLimits.Signature + 3));
-
     /// <summary>
     /// Encodes an accepted proposal: a signed PRE-PREPARE, or just the batch if the NEW-VIEW assigned it.
     /// </summary>
@@ -47,12 +42,11 @@ internal static class RecordCodec
                 writer.Signed(change, MessageKind.ViewChange);
         });
 
-    public static DurableRecord Checkpoint(StableProof proof, Bytes state) =>
-        Write(RecordKind.Checkpoint, proof.Sequence, writer =>
-        {
-            proof.Write(writer);
-            writer.Rest(state);
-        }, state.Length + ProofBytes);
+    public static DurableRecord Checkpoint(StableProof proof, Bytes state)
+    {
+        var head = Write(RecordKind.Checkpoint, proof.Sequence, proof.Write);
+        return head with { Content = Bytes.Join(head.Content, state) };
+    }
 
     /// <summary>Encodes whether the replica is recovering, and its target checkpoint if known.</summary>
     public static DurableRecord Recovery(bool recovering, long? target) =>
@@ -113,10 +107,9 @@ internal static class RecordCodec
             CultureInfo.InvariantCulture,
             $"the {record.Kind} record of sequence number {record.Sequence} is damaged: {why}"));
 
-    private static DurableRecord Write(
-        RecordKind kind, long sequence, Action<ByteWriter> content, int capacity = UsualBytes)
+    private static DurableRecord Write(RecordKind kind, long sequence, Action<ByteWriter> content)
     {
-        var writer = new ByteWriter(capacity);
+        var writer = new ByteWriter();
         content(writer);
         return new(kind, sequence, writer.Take());
     }

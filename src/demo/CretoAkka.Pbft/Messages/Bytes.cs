@@ -6,20 +6,40 @@ namespace CretoAkka.Pbft.Messages;
 public readonly struct Bytes : IEquatable<Bytes>
 {
     private readonly ReadOnlyMemory<byte> _memory;
+    private readonly JoinedBytes? _joined;
 
-    // The caller guarantees that the memory is never modified afterwards.
-    internal Bytes(ReadOnlyMemory<byte> memory) => _memory = memory;
+    /// <summary>Makes no copy. The caller guarantees that the memory is never modified afterwards.</summary>
+    public Bytes(ReadOnlyMemory<byte> memory) => _memory = memory;
+
+    private Bytes(JoinedBytes joined) => _joined = joined;
 
     /// <summary>Copies <paramref name="bytes"/>.</summary>
     public static Bytes Of(ReadOnlySpan<byte> bytes) => new(bytes.ToArray());
 
-    /// <summary>The bytes.</summary>
-    public ReadOnlySpan<byte> Span => _memory.Span;
+    /// <summary>Joins bytes without a copy, so that the versions of a large state share their memory.</summary>
+    public static Bytes Join(params IEnumerable<Bytes> all) =>
+        new(new JoinedBytes([.. all.SelectMany(bytes => bytes.Segments).Where(segment => !segment.IsEmpty)]));
+
+    /// <summary>The bytes. This copies joined bytes, so read a large state with <see cref="Read"/>.</summary>
+    public ReadOnlySpan<byte> Span => Memory.Span;
 
     /// <summary>The number of bytes.</summary>
-    public int Length => _memory.Length;
+    public int Length => _joined?.Length ?? _memory.Length;
 
-    internal ReadOnlyMemory<byte> Memory => _memory;
+    /// <summary>The memory that holds the bytes, in order.</summary>
+    public IReadOnlyList<ReadOnlyMemory<byte>> Segments => _joined?.Segments ?? [_memory];
+
+    internal ReadOnlyMemory<byte> Memory => _joined?.ToArray() ?? _memory;
+
+    /// <summary>Returns as many bytes from an offset as fit a buffer. The result may be in that buffer.</summary>
+    public ReadOnlySpan<byte> Read(int at, Span<byte> buffer)
+    {
+        buffer = buffer[..Math.Min(buffer.Length, Length - at)];
+        if (_joined is null)
+            return _memory.Span.Slice(at, buffer.Length);
+        _joined.CopyTo(at, buffer);
+        return buffer;
+    }
 
     /// <inheritdoc/>
     public bool Equals(Bytes other) => Span.SequenceEqual(other.Span);

@@ -27,6 +27,15 @@ public readonly record struct Digest
         return new(hash);
     }
 
+    /// <summary>The digest of bytes that may be too many to copy.</summary>
+    public static Digest OfSegments(Bytes content)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        foreach (var segment in content.Segments)
+            hash.AppendData(segment.Span);
+        return new(hash.GetHashAndReset());
+    }
+
     /// <summary>A digest that was computed elsewhere.</summary>
     /// <exception cref="ArgumentException">Not exactly <see cref="Size"/> bytes.</exception>
     public static Digest FromBytes(ReadOnlySpan<byte> hash) =>

@@ -23,5 +23,5 @@ public interface IStateMachine
 
     /// <summary>Replaces the state with a snapshot.</summary>
     /// <returns>False if the snapshot is invalid, in which case the state is unchanged. Never throws.</returns>
-    bool TryRestore(ReadOnlySpan<byte> snapshot);
+    bool TryRestore(Bytes snapshot);
 }

@@ -1,4 +1,3 @@
-using System.Text;
 using CretoAkka.Pbft.Messages;
 
 namespace CretoAkka.Pbft.Store;
@@ -9,11 +8,12 @@ namespace CretoAkka.Pbft.Store;
 /// </param>
 public sealed class KeyValueStore(int maxKeys = KeyValueLimits.Keys) : IStateMachine
 {
-    private SortedDictionary<string, Bytes> _values = new(StringComparer.Ordinal);
+    // A write replaces one page, so the store shares all other pages with its snapshots.
+    private List<StorePage> _pages = [new(Above: "", Entries: default)];
     private Digest? _digest;
 
     /// <summary>How many keys have a value.</summary>
-    public int Count => _values.Count;
+    public int Count { get; private set; }
 
     /// <inheritdoc/>
     public Bytes Apply(ReadOnlySpan<byte> operation) => (KeyValueOperation.TryDecode(operation) switch
@@ -24,57 +24,48 @@ public sealed class KeyValueStore(int maxKeys = KeyValueLimits.Keys) : IStateMac
     }).Encode();
 
     /// <summary>The digest of the snapshot. Computed on demand and cached until the next write.</summary>
-    public Digest Digest() => _digest ??= Messages.Digest.Of(Snapshot().Span);
+    public Digest Digest() => _digest ??= Messages.Digest.OfSegments(Snapshot());
 
     /// <summary>Encodes all keys in ordinal order with their values. Each field is length-prefixed.</summary>
     public Bytes Snapshot()
     {
-        // Allocate the exact size, so that a large store is not copied again each time the buffer grows.
-        var writer = new ByteWriter(sizeof(long) + _values.Sum(
-            pair => (2 * sizeof(ushort)) + Encoding.UTF8.GetByteCount(pair.Key) + pair.Value.Length));
-        writer.Number(_values.Count);
-        foreach (var (key, value) in _values)
-        {
-            writer.Block(Bytes.Of(Encoding.UTF8.GetBytes(key)), KeyValueLimits.Key);
-            writer.Block(value, KeyValueLimits.Value);
-        }
-
-        return writer.Take();
+        var head = new ByteWriter();
+        head.Number(Count);
+        return Bytes.Join(_pages.Select(page => new Bytes(page.Entries)).Prepend(head.Take()));
     }
 
     /// <inheritdoc/>
-    public bool TryRestore(ReadOnlySpan<byte> snapshot)
+    public bool TryRestore(Bytes snapshot)
     {
-        var reader = new ByteReader(snapshot.ToArray());
-        var values = new SortedDictionary<string, Bytes>(StringComparer.Ordinal);
-        var last = "";
-        for (var left = reader.Number(); left > 0 && !reader.Failed; left--)
-        {
-            var key = reader.Text(KeyValueLimits.Key);
-            if (string.CompareOrdinal(key, last) <= 0)
-                reader.Fail(DecodeError.NotCanonical);
-            else
-                values.Add(last = key, reader.Block(KeyValueLimits.Value));
-        }
-
-        reader.End();
-        if (reader.Failed)
+        var reader = new ByteReader(snapshot.Memory);
+        var (count, whole) = (reader.Number(), new StorePage(Above: "", reader.Rest().Memory));
+        if (reader.Failed || whole.Split(out var found) is not { } pages || found != count)
             return false;
-        _values = values;
-        _digest = null;
+        (_pages, Count, _digest) = (pages, found, null);
         return true;
     }
 
-    private KeyValueResult Get(string key) => _values.TryGetValue(key, out var value)
-        ? new(KeyValueStatus.Found, value)
-        : new(KeyValueStatus.NotFound);
+    private KeyValueResult Get(string key) =>
+        _pages[PageOf(key)].Find(key) is { } value ? new(KeyValueStatus.Found, value) : new(KeyValueStatus.NotFound);
 
     private KeyValueResult Put(string key, Bytes value)
     {
-        if (_values.Count >= maxKeys && !_values.ContainsKey(key))
+        var index = PageOf(key);
+        var isNew = _pages[index].Find(key) is null;
+        if (isNew && Count >= maxKeys)
             return new(KeyValueStatus.Full);
-        _values[key] = value;
+        var changed = _pages[index].With(key, value);
+        _pages[index] = changed[0];
+        _pages.InsertRange(index + 1, changed[1..]);
+        Count += isNew ? 1 : 0;
         _digest = null;
         return new(KeyValueStatus.Stored);
+    }
+
+    // Returns the last page that begins below a key. No key is empty, so there is always such a page.
+    private int PageOf(string key)
+    {
+        var found = _pages.BinarySearch(new(key, default), StorePage.Order);
+        return (found < 0 ? ~found : found) - 1;
     }
 }

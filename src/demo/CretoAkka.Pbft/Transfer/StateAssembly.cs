@@ -73,6 +73,9 @@ internal sealed class StateAssembly
         var step = StateTree.PieceBytes;
         for (var level = StateTree.LevelOf(part); level > 1; level--)
             step *= StateTree.Fan;
+        // The root tells the size, so the content is allocated once.
+        if (_content.Length == 0)
+            _content = new byte[part.Length / Digest.Size * step];
         foreach (var child in StateTree.Children(part))
         {
             Miss(child, at);
@@ -134,6 +137,8 @@ internal sealed class EarlierState(Bytes content)
     // The largest change in shift that is searched for between one piece and the next.
     private const int Reach = 1024 * 1024;
 
+    private readonly byte[] _window = new byte[Math.Min(content.Length, 2 * Reach)];
+
     // The offset in the earlier state minus the offset in the later one, as it was for the last piece.
     private int _shift;
 
@@ -143,7 +148,7 @@ internal sealed class EarlierState(Bytes content)
         var here = at + _shift;
         if (here < 0 || here >= content.Length)
             return null;
-        var piece = StateTree.PieceAt(content.Span, here);
+        var piece = content.Read(here, stackalloc byte[StateTree.PieceBytes]);
         return StateTree.DigestOf(piece) == digest ? Bytes.Of(piece) : null;
     }
 
@@ -171,7 +176,7 @@ internal sealed class EarlierState(Bytes content)
     {
         var from = Math.Clamp(at + _shift - Reach, 0, content.Length);
         var to = Math.Clamp(at + _shift + Reach, from, content.Length);
-        var found = content.Span[from..to].IndexOf(anchor);
+        var found = content.Read(from, _window.AsSpan(0, to - from)).IndexOf(anchor);
         return found < 0 ? null : from + found - at;
     }
 }

@@ -34,7 +34,7 @@ internal sealed class StateTree
 
     /// <summary>The part with this digest; null if there is none.</summary>
     public Bytes? Find(Digest digest) =>
-        _pieces.TryGetValue(digest, out var at) ? Bytes.Of([0, .. PieceAt(Content.Span, at)])
+        _pieces.TryGetValue(digest, out var at) ? Bytes.Of([0, .. Content.Read(at, new byte[PieceBytes])])
         : _above.TryGetValue(digest, out var part) ? part
         : null;
 
@@ -47,9 +47,10 @@ internal sealed class StateTree
     {
         var tree = new StateTree(content);
         var below = new List<Digest>();
+        Span<byte> buffer = stackalloc byte[PieceBytes];
         for (var at = 0; at == 0 || at < content.Length; at += PieceBytes)
         {
-            var piece = PieceAt(content.Span, at);
+            var piece = content.Read(at, buffer);
             below.Add(earlier?.DigestOfEqual(piece, at) ?? DigestOf(piece));
             tree._pieces.TryAdd(below[^1], at);
         }
@@ -87,7 +88,9 @@ internal sealed class StateTree
     public static int LevelOf(Bytes part) => part.Span[0];
 
     private Digest? DigestOfEqual(ReadOnlySpan<byte> piece, int at) =>
-        at < Content.Length && PieceAt(Content.Span, at).SequenceEqual(piece) ? _order[at / PieceBytes] : null;
+        at < Content.Length && Content.Read(at, stackalloc byte[PieceBytes]).SequenceEqual(piece)
+            ? _order[at / PieceBytes]
+            : null;
 
     private Digest AddAbove(byte level, Digest[] children)
     {

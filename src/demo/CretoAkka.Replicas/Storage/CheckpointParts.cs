@@ -30,7 +30,7 @@ internal sealed class CheckpointParts(IReadOnlyList<CheckpointPart> parts)
     public static readonly CheckpointParts None = new([]);
 
     /// <summary>Computes the writes and deletions that turn these parts into the given checkpoint.</summary>
-    public CheckpointChange ChangeTo(ReadOnlySpan<byte> content)
+    public CheckpointChange ChangeTo(Bytes content)
     {
         var pieces = Cut(content);
         var rows = FindRows(pieces);
@@ -53,12 +53,14 @@ internal sealed class CheckpointParts(IReadOnlyList<CheckpointPart> parts)
 
     private static long IdAt(IReadOnlyList<CheckpointPart> parts, int at) => at < parts.Count ? parts[at].Id : 0;
 
-    private static List<Piece> Cut(ReadOnlySpan<byte> content)
+    private static List<Piece> Cut(Bytes content)
     {
         var pieces = new List<Piece>();
+        Span<byte> buffer = stackalloc byte[Longest];
         for (var at = 0; at < content.Length; at += pieces[^1].Length)
         {
-            var piece = content.Slice(at, LengthOfFirst(content[at..]));
+            var rest = content.Read(at, buffer);
+            var piece = rest[..LengthOfFirst(rest)];
             pieces.Add(new(at, piece.Length, Digest.Of(piece)));
         }
         return pieces;

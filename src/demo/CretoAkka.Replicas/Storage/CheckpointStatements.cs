@@ -10,6 +10,7 @@ internal sealed class CheckpointStatements : IDisposable
     private readonly SqliteCommand _drop;
     private readonly SqliteCommand _clear;
     private readonly SqliteCommand _all;
+    private readonly SqliteCommand _one;
 
     // The parts on disk, or null if they are unknown.
     private CheckpointParts? _parts;
@@ -21,26 +22,30 @@ internal sealed class CheckpointStatements : IDisposable
             "$id", "$next", "$content");
         _drop = RecordStatements.Make(connection, "DELETE FROM checkpoint_part WHERE id = $id", "$id");
         _clear = RecordStatements.Make(connection, "DELETE FROM checkpoint_part");
-        _all = RecordStatements.Make(connection, "SELECT id, next, content FROM checkpoint_part");
+        _all = RecordStatements.Make(connection, "SELECT id, next, length(content) FROM checkpoint_part");
+        _one = RecordStatements.Make(connection, "SELECT content FROM checkpoint_part WHERE id = $id", "$id");
     }
 
     /// <summary>The content of the checkpoint; empty if it has no parts.</summary>
     public Bytes Read()
     {
-        var rows = new Dictionary<long, (long Next, byte[] Content)>();
+        var rows = new Dictionary<long, (long Next, int Length)>();
         using (var reader = _all.ExecuteReader())
             while (reader.Read())
-                rows[reader.GetInt64(0)] = (reader.GetInt64(1), reader.GetFieldValue<byte[]>(2));
+                rows[reader.GetInt64(0)] = (reader.GetInt64(1), reader.GetInt32(2));
 
-        var (parts, content) = (new List<CheckpointPart>(rows.Count), new MemoryStream());
+        var parts = new List<CheckpointPart>(rows.Count);
+        var content = new MemoryStream(rows.Values.Sum(row => row.Length));
         // Visit each row at most once, because a damaged link could form a cycle.
         for (var id = 0L; rows.Remove(id, out var row); id = row.Next)
         {
-            parts.Add(new(id, Digest.Of(row.Content)));
-            content.Write(row.Content);
+            _one.Parameters[0].Value = id;
+            var part = _one.ExecuteScalar() as byte[] ?? [];
+            parts.Add(new(id, Digest.Of(part)));
+            content.Write(part);
         }
         _parts = rows.Count == 0 ? new(parts) : null;
-        return Bytes.Of(content.GetBuffer().AsSpan(0, (int)content.Length));
+        return new(content.GetBuffer().AsMemory(0, (int)content.Length));
     }
 
     /// <summary>Writes the parts that are not on the disk yet.</summary>
@@ -49,7 +54,7 @@ internal sealed class CheckpointStatements : IDisposable
         (_write.Transaction, _drop.Transaction, _clear.Transaction) = (transaction, transaction, transaction);
         if (_parts is null)
             _clear.ExecuteNonQuery();
-        var change = (_parts ?? CheckpointParts.None).ChangeTo(content.Span);
+        var change = (_parts ?? CheckpointParts.None).ChangeTo(content);
         foreach (var id in change.Dropped)
         {
             _drop.Parameters[0].Value = id;
@@ -59,7 +64,7 @@ internal sealed class CheckpointStatements : IDisposable
         {
             _write.Parameters[0].Value = part.Id;
             _write.Parameters[1].Value = part.Next;
-            _write.Parameters[2].Value = content.Span.Slice(part.At, part.Length).ToArray();
+            _write.Parameters[2].Value = content.Read(part.At, new byte[part.Length]).ToArray();
             _write.ExecuteNonQuery();
         }
         _parts = change.After;
@@ -74,5 +79,6 @@ internal sealed class CheckpointStatements : IDisposable
         _drop.Dispose();
         _clear.Dispose();
         _all.Dispose();
+        _one.Dispose();
     }
 }

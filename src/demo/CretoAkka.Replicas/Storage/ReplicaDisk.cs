@@ -112,7 +112,8 @@ internal sealed class ReplicaDisk : IDisposable
         key[0] = (byte)record.Kind;
         System.Buffers.Binary.BinaryPrimitives.WriteInt64BigEndian(key[1..], record.Sequence);
         hash.AppendData(key);
-        hash.AppendData(record.Content.Span);
+        foreach (var segment in record.Content.Segments)
+            hash.AppendData(segment.Span);
         return hash.GetHashAndReset();
     }
 }

@@ -41,6 +41,6 @@ public sealed class CorruptedReplicaTests
 
         public Bytes Snapshot() => _store.Snapshot();
 
-        public bool TryRestore(ReadOnlySpan<byte> snapshot) => _store.TryRestore(snapshot);
+        public bool TryRestore(Bytes snapshot) => _store.TryRestore(snapshot);
     }
 }

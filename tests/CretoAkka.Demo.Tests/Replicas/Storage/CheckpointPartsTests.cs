@@ -1,3 +1,4 @@
+using CretoAkka.Pbft.Messages;
 using CretoAkka.Replicas.Storage;
 
 namespace CretoAkka.Replicas.Tests.Storage;
@@ -63,7 +64,7 @@ public sealed class CheckpointPartsTests
     // Returns how many rows were written.
     private int Store(byte[] content)
     {
-        var change = _parts.ChangeTo(content);
+        var change = _parts.ChangeTo(Bytes.Of(content));
         foreach (var id in change.Dropped)
             Assert.True(_rows.Remove(id));
         foreach (var part in change.Written)
