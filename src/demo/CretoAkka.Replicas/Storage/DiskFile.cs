@@ -41,7 +41,8 @@ internal static class DiskFile
         {
             connection.Open();
             KeepLogOnClose(connection, hasLog);
-            Run(connection, "PRAGMA locking_mode = EXCLUSIVE; BEGIN IMMEDIATE; COMMIT;");
+            // On macOS, a plain fsync leaves the data in the drive's cache. Other systems ignore fullfsync.
+            Run(connection, "PRAGMA locking_mode = EXCLUSIVE; PRAGMA fullfsync = ON; BEGIN IMMEDIATE; COMMIT;");
             return connection;
         }
         catch

@@ -18,6 +18,15 @@ public sealed class ReplicaDiskTests : IDisposable
     private string File => _directory["data/votes.db"];
 
     [Fact]
+    public void A_store_asks_macOS_to_flush_the_cache_of_the_drive()
+    {
+        using var connection = DiskFile.Open(_directory["votes.db"], create: true);
+        using var question = new SqliteCommand("PRAGMA fullfsync", connection);
+
+        Assert.Equal(1L, question.ExecuteScalar());
+    }
+
+    [Fact]
     public void Written_records_are_read_by_the_next_process()
     {
         using (var disk = Open(out var lost))
