@@ -28,7 +28,7 @@ export class Troubles {
   }
 }
 
-// One for each peer, however many nodes say so. What this node sees itself comes before what only others say.
+// One for each peer, however many nodes say so. The peer that most nodes have trouble with comes first.
 function troublesOf(streams, own) {
   const of = new Map();
   for (const stream of [own, ...streams.filter((s) => s !== own && !isBlind(s)), ...streams.filter(isBlind)]) {
@@ -39,7 +39,8 @@ function troublesOf(streams, own) {
         of.set(circuit.peer, { circuit, now: stream.now, isOwn: stream === own, observers: new Set([stream.name]) });
     }
   }
-  const seen = [...of.values()].sort((a, b) => b.isOwn - a.isOwn || worst(a.circuit, b.circuit));
+  const seen = [...of.values()].sort((a, b) =>
+    b.observers.size - a.observers.size || b.isOwn - a.isOwn || worst(a.circuit, b.circuit));
   const blind = streams.filter((s) => s !== own && isBlind(s) && !of.has(s.said));
   return [...seen, ...blind.map((stream) => ({ blind: stream }))];
 }

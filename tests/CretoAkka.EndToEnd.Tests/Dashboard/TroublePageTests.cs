@@ -53,6 +53,20 @@ public sealed class TroublePageTests(Chromium chromium)
     }
 
     [ChromiumFact]
+    public async Task The_peer_that_most_nodes_have_trouble_with_comes_before_one_that_only_this_node_misses()
+    {
+        await using var others = await ManyNodes.StartAsync(members: 5);
+        await using var host = await DashboardHost.StartAsync(
+            $"creto.dashboard.nodes = [\"{string.Join("\", \"", others.Addresses)}\"]");
+        others.Open = "node-5";
+        host.Circuits.ForceOpen("node-2");
+
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+
+        await Expect(page.Page.Locator("#troubles .peer")).ToContainTextAsync(["node-5", "node-2"], Patient);
+    }
+
+    [ChromiumFact]
     public async Task Two_dead_members_of_three_are_a_lost_quorum_although_the_circuits_only_observe()
     {
         using var network = CutTriangle.Start("creto.circuit-breaker.mode = observe-only", seed: null);
