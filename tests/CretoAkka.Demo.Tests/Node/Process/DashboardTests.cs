@@ -8,6 +8,8 @@ namespace CretoAkka.Node.Tests.Process;
 [Trait("Category", "Long")]
 public sealed class DashboardTests
 {
+    private const string Anomalies = "Session anomalies";
+
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
     private static readonly JsonElement Dashboard =
         JsonDocument.Parse(File.ReadAllText(PrometheusServer.Of("dashboard.json"))).RootElement;
@@ -28,6 +30,9 @@ public sealed class DashboardTests
             await Await.ThatAsync(
                 () => server.CountAsync(Filled(query)).Result > 0, $"{panel} shows something: {query}", Limit);
         }
+
+        foreach (var query in QueriesOf(Panels().Single(panel => panel.GetProperty("title").ValueEquals(Anomalies))))
+            Assert.Equal(0, await server.CountAsync($"({Filled(query)}) == 0"));
 
         // No annotation fires here, but its query must be valid. The node selector must offer all four nodes.
         foreach (var query in Annotations())
@@ -85,10 +90,12 @@ public sealed class DashboardTests
         .Replace("$instance", AllOf("instance"), StringComparison.Ordinal)
         .Replace("$__rate_interval", "10s", StringComparison.Ordinal);
 
+    // A healthy demo has no anomalies, so these queries include the series that are zero.
     private static IEnumerable<(string Panel, string Query)> Queries() =>
         from panel in Panels().Where(IsChart)
         from query in QueriesOf(panel)
-        select (panel.GetProperty("title").GetString()!, query);
+        let title = panel.GetProperty("title").GetString()!
+        select (title, title == Anomalies ? query.Replace(" > 0", " >= 0", StringComparison.Ordinal) : query);
 
     private static IEnumerable<string> QueriesOf(JsonElement panel) =>
         panel.GetProperty("targets").EnumerateArray().Select(target => target.GetProperty("expr").GetString()!);
