@@ -19,7 +19,7 @@ public sealed class TablesTests
         { "refused", Measured.Good with { Naive = Measured.Good.Naive with { Refused = 0 } } },
         { "never delivered", Measured.Good with { Creto = Measured.Creto with { Missing = 1 } } },
         { "goodput", Measured.Good with { Creto = Measured.Creto with { Faulty = new(788, P99) } } },
-        { "p99", Measured.Good with { Creto = Measured.Creto with { P99Multiples = [1.0, 1.21, 1.22] } } },
+        { "p99", Measured.Good with { Creto = Measured.Creto with { P99Multiples = [1.0, 2.01, 2.02] } } },
     };
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class TablesTests
                 Stale = 320,
                 KnownAfter = TimeSpan.FromSeconds(1),
                 Faulty = new(788.5, P99),
-                P99Multiples = [1.0, 1.2, 1.4],
+                P99Multiples = [1.0, 2, 2.2],
             },
         }).Faults());
 
