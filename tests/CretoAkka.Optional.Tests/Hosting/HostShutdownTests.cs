@@ -22,18 +22,33 @@ public sealed class HostShutdownTests
         Assert.Equal(handles, node.System.Settings.Config.GetBoolean(Hook));
     }
 
-    [Fact]
-    public async Task Calls_work_while_the_host_stops_until_half_of_its_timeout_has_passed()
+    [Theory]
+    [Trait("Category", "Long")]
+    [InlineData("akka {}", true)]
+    [InlineData(Hook + " = off", false)]
+    public async Task A_process_that_exits_without_stopping_its_host_stops_Akka_in_order(string hocon, bool stops)
+    {
+        await using var program = new ChildProcess("dotnet", [typeof(ExitingHost).Assembly.Location, hocon]);
+
+        Assert.Equal(0, await program.ExitAsync());
+        Assert.Equal(stops, program.Output.Contains(ExitingHost.Stopped));
+    }
+
+    [Theory]
+    [InlineData(8_000, 4)]
+    [InlineData(Timeout.Infinite, 15)]
+    [InlineData(3e9, 15)]
+    public async Task Calls_work_while_the_host_stops_until_half_of_its_timeout_has_passed(double timeout, int half)
     {
         await using var node = await Node.StartAsync(
             (akka, _) => akka.WithCircuitBreakers().WithVirtualTime(),
-            services: all => all.Configure<HostOptions>(host => host.ShutdownTimeout = Seconds(8)));
+            services: all => all.Configure<HostOptions>(host => host.ShutdownTimeout = Ms(timeout)));
         var (time, shutdown) = (VirtualCircuits.Of(node.System), CoordinatedShutdown.Get(node.System));
         var mayEnd = new TaskCompletionSource<Akka.Done>();
         shutdown.AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "test", () => mayEnd.Task);
 
         node.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
-        time.Pass(Seconds(3.9));
+        time.Pass(Seconds(half - 0.1));
         Assert.Null(shutdown.ShutdownReason);
         await node.Circuits.ExecuteAsync("store", _ => Task.CompletedTask);
         time.Pass(Seconds(0.2));

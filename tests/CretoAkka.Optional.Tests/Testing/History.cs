@@ -1,4 +1,3 @@
-using System.Globalization;
 using Akka.Actor;
 
 namespace CretoAkka.Testing.Tests;
@@ -14,10 +13,6 @@ internal static class History
         creto.quorum { fault-model = crash, members { a = 1, b = 1, c = 1, d = 1, e = 1 } }
         {{string.Join('\n', Names.Select(name => $"creto.circuit-breaker.peers.{name}.address = \"{VirtualNode.AddressOf(name)}\""))}}
         """;
-
-    /// <summary>The entry point of a child process, which prints the history of a seed.</summary>
-    public static void Main(string[] arguments) =>
-        Console.Write(Of(int.Parse(arguments[0], CultureInfo.InvariantCulture)));
 
     public static string Of(int seed, string hocon = "")
     {

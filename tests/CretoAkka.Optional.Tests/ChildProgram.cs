@@ -1,0 +1,17 @@
+using System.Globalization;
+using CretoAkka.Hosting.Tests;
+using CretoAkka.Testing.Tests;
+
+namespace CretoAkka.Optional.Tests;
+
+/// <summary>The entry point of a child process. It prints the history of a seed, or runs a host with a text.</summary>
+internal static class ChildProgram
+{
+    public static async Task Main(string[] arguments)
+    {
+        if (int.TryParse(arguments[0], CultureInfo.InvariantCulture, out var seed))
+            Console.Write(History.Of(seed));
+        else
+            await ExitingHost.RunAsync(hocon: arguments[0]);
+    }
+}
