@@ -57,7 +57,7 @@ internal sealed class MailboxFlush : ReceiveActor, IWithTimers
         if (_unfinished.Count > 0)
             Logging.GetLogger(Context.System, typeof(MailboxFlush)).Warning(
                 "This node stops before {Count} of its actors have handled their messages, which may be lost: {Paths}. "
-                + "To wait longer, raise creto.session.flush-timeout",
+                + "To wait longer, raise creto.session.flush-timeout. If timers keep them busy, stop those first",
                 _unfinished.Count,
                 string.Join(", ", _unfinished.Take(MaxNamed).Select(actor => actor.Path.ToStringWithoutAddress())));
     }
