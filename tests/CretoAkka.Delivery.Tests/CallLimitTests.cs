@@ -128,6 +128,17 @@ public sealed class CallLimitTests : CallingNode
     }
 
     [Fact]
+    public void A_call_without_an_end_takes_no_place()
+    {
+        Start(Two, nodes: "a");
+        var endless = new CallOptions<int> { Timeout = TimeSpan.MaxValue };
+
+        Assert.All(Enumerable.Range(0, 5), _ => Assert.False(Begin(60, endless).AsTask().IsCompleted));
+
+        Assert.Equal(2, Fill());
+    }
+
+    [Fact]
     public async Task Answers_and_cancellations_that_race_on_many_threads_neither_lose_nor_add_a_place()
     {
         Start(Two, nodes: "a");

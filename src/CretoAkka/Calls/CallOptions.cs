@@ -13,6 +13,7 @@ public record CallOptions
 {
     /// <summary>
     /// How long the call may take. Must be longer than zero. If null, the peer's current timeout applies.
+    /// <see cref="TimeSpan.MaxValue"/> marks an endless poll, which <c>max-concurrent-calls</c> does not limit.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is not longer than zero.</exception>
     public TimeSpan? Timeout
@@ -113,7 +114,7 @@ public record CallOptions
     internal bool WaitsForPeer { get; init; }
 
     /// <summary>Whether the call is meant to wait without an end, like a long poll.</summary>
-    internal bool IsEndless => MaxWait == TimeSpan.MaxValue;
+    internal bool IsEndless => (MaxWait ?? Timeout) == TimeSpan.MaxValue;
 
     /// <summary>Whether the outcome depends on how long the call took.</summary>
     internal bool NeedsTime =>
