@@ -25,6 +25,17 @@ public sealed class RealNodeLikenessTests
     }
 
     [Fact]
+    public void Keys_keep_the_order_in_which_they_were_written()
+    {
+        using var network = new VirtualNetwork { Seed = 1 };
+
+        var node = network.Start("a", hocon: "app { z = 1, b { x = 1 }, y = [1]\n a = 1, q.x = 1, c = 1, m = 1 }");
+
+        var section = node.System.Settings.Config.GetConfig("app");
+        Assert.Equal("zbyaqcm", string.Concat(section.AsEnumerable().Select(field => field.Key)));
+    }
+
+    [Fact]
     public void A_text_that_only_the_parser_of_Akka_accepts_overrides_a_profile_and_causes_a_warning()
     {
         using var network = new VirtualNetwork { Seed = 1, Hocon = "include \"raft\"" };

@@ -123,7 +123,10 @@ internal static class AkkaHocon
     private static HoconObject ExportSection(ObjectNode section, IReadOnlyList<ConfigurationProblem> warnings)
     {
         var exported = new HoconObject();
-        foreach (var (key, child) in section.Fields)
+        // The order of Fields differs between processes, and Akka's choice among serializer bindings depends on it.
+        var asWritten = section.Fields.OrderBy(field => (field.Value.Origin.Line, field.Value.Origin.Column))
+            .ThenBy(field => field.Key, StringComparer.Ordinal);
+        foreach (var (key, child) in asWritten)
             exported.Items[key] = ExportValue(child, warnings);
         return exported;
     }
