@@ -15,7 +15,7 @@ internal static class TestHocon
         {
             try
             {
-                var next = whole.WithText(text!, name);
+                var next = whole.WithTextOfFile(text!, name);
                 next.ToOwnConfig(); // Throws if a substitution cannot be resolved.
                 whole = next;
             }

@@ -70,6 +70,9 @@ public sealed class CretoConfiguration
     /// <exception cref="CretoConfigurationException">The text is not valid HOCON.</exception>
     public CretoConfiguration WithText(string hocon, string name) => With(HoconFile.ReadText(hocon, name));
 
+    /// <summary>Like <see cref="WithText"/>, but the text can include files from the current folder.</summary>
+    internal CretoConfiguration WithTextOfFile(string hocon, string name) => With(HoconFile.ReadAsFile(hocon, name));
+
     /// <summary>
     /// Returns a copy with an Akka <c>Config</c>, including its fallbacks, as the top layer, which overrides all
     /// earlier layers.

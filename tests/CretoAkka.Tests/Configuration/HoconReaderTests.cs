@@ -180,7 +180,7 @@ public sealed class HoconReaderTests
         { "a = \"\\u12\"", $"node.conf:1:6: {NoEscape}" },
         { "a = \u0001", "node.conf:1:5: expected a value, or the text in double quotes, found \"\\u0001\"." },
         { "{ a = 1 } b = 2", "node.conf:1:11: expected nothing after the closing }, found \"b\"." },
-        { "include required(\"other.conf\")", "node.conf:1:1: only a file can include a file, here \"other.conf\"." },
+        { "include \"other.conf\"", "node.conf:1:1: only a file can include a file, here \"other.conf\"." },
         { "\r\n\r\na = [}\r\n", "node.conf:3:6: expected a value or ], found \"}\"." },
         { "\uFEFFa = [}", "node.conf:1:6: expected a value or ], found \"}\"." },
     };

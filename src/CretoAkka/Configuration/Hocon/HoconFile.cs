@@ -27,6 +27,9 @@ internal sealed class HoconFile
     public static ObjectExpression Read(string path) =>
         new HoconFile().Read(path, [], [], new ConfigurationOrigin(path));
 
+    /// <summary>Reads a text as if it were a file in the current folder.</summary>
+    public static ObjectExpression ReadAsFile(string text, string name) => new HoconFile().Parse(text, name, [], []);
+
     /// <summary>Reads a text that is not in a file. It can include profiles, but no files.</summary>
     public static ObjectExpression ReadText(string text, string name) => ReadText(text, name, under: []);
 
@@ -58,7 +61,15 @@ internal sealed class HoconFile
         if (including.Count() >= MaxIncludeDepth)
             throw Refuse(at, $"at most {MaxIncludeDepth} files may include each other in a row");
         Count(at);
-        var inside = including.Push(full);
+        var text = ReadText(full, path, at);
+        var read = Parse(text, path, under, including.Push(full));
+        read.Files.Add(new(full, text));
+        return read;
+    }
+
+    private ObjectExpression Parse(
+        string text, string path, ImmutableArray<string> under, ImmutableStack<string> inside)
+    {
         ObjectExpression Include(
             string file, bool isRequired, ImmutableArray<string> below, ConfigurationOrigin place)
         {
@@ -75,10 +86,7 @@ internal sealed class HoconFile
                 return Read(found, below, inside, place);
             return isRequired ? Read(beside, below, inside, place) : Skip(beside, place);
         }
-        var text = ReadText(full, path, at);
-        var read = new HoconReader(text, path, under, Include).ReadText();
-        read.Files.Add(new(full, text));
-        return read;
+        return new HoconReader(text, path, under, Include).ReadText();
     }
 
     private void Count(ConfigurationOrigin at)
@@ -115,12 +123,15 @@ internal sealed class HoconFile
         return nothing;
     }
 
-    // A text cannot include files. But a missing file is skipped, as it would be in a file with this text.
+    // A text has no folder in which to look for a file. A misspelt profile is skipped, as it would be in a file.
     private static ObjectExpression IncludeProfile(
         string file, bool isRequired, ImmutableArray<string> under, ConfigurationOrigin at) =>
-        Profiles.Find(file, under) ?? (isRequired || Find(file) is not null
-            ? throw Refuse(at, $"only a file can include a file, here {Printable.Quote(file)}")
-            : Skip(file, at));
+        Profiles.Find(file, under) ?? (!isRequired && IsMisspeltProfile(file)
+            ? Skip(file, at)
+            : throw Refuse(at, $"only a file can include a file, here {Printable.Quote(file)}"));
+
+    private static bool IsMisspeltProfile(string name) =>
+        !Path.HasExtension(name) && Profiles.Like(name) is not null && Find(name) is null;
 
     private static string ReadText(string full, string path, ConfigurationOrigin at)
     {
