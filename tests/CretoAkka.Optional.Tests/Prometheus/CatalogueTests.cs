@@ -67,6 +67,16 @@ public sealed class CatalogueTests
             (m.Help, m.Unit, m.Kind, string.Join(',', m.Labels.Select(l => l.Name)))).Distinct()));
 
     [Fact]
+    public async Task An_export_that_is_switched_off_has_no_series_of_the_node()
+    {
+        using var world = new World(enabled: false);
+
+        world.Metrics.AddNode(() => Made.NodeFacts(Members));
+
+        Assert.Equal("", await world.Scrape());
+    }
+
+    [Fact]
     public void No_series_is_there_twice() => Assert.Equal(
         PeerCatalogue.All.Count,
         PeerCatalogue.All.Select(m => m.Name + string.Join(',', m.Labels)).Distinct(StringComparer.Ordinal).Count());

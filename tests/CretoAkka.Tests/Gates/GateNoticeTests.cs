@@ -407,6 +407,20 @@ public class GateNoticeTests
     }
 
     [Fact]
+    [Trait("Decision", "D19")]
+    public void The_gate_of_a_removed_peer_cannot_free_the_slot_of_the_peer_that_was_added_again()
+    {
+        var world = new GateWorld(hasBudget: true);
+        world.Fail("n1");
+        var again = new CircuitGate("n1", TestSettings.Peer, new(world.Time), notify: null, budget: world.Budget);
+        again.Recall(world["n1"].Retire());
+
+        world["n1"].Reset();
+
+        Assert.Equal("n1", Assert.Single(world.Budget!.Now.Holders).Peer);
+    }
+
+    [Fact]
     public void A_peer_without_an_address_takes_calls_only()
     {
         var gate = new GateWorld()["n1"];

@@ -32,6 +32,21 @@ public class BoundByOthersSpec() : CircuitTestKit(TestSettings.Peer with
     }
 
     [Fact]
+    [Trait("Decision", "D9")]
+    public void A_limited_timeout_stops_following_the_others_once_it_is_fixed()
+    {
+        Answer(Node2, 10, TimeSpan.FromSeconds(5));
+        Assert.Equal(TimeSpan.FromSeconds(8), Circuits.GetTimeout(Node2));
+
+        Circuits.UpdateSettings(
+            Node2, TestSettings.Peer with { AdaptiveTimeout = null, RequestTimeout = TimeSpan.FromSeconds(7) });
+        Answer("fast", 10, TimeSpan.FromMilliseconds(100));
+        Pass(TimeSpan.FromMilliseconds(150));
+
+        Assert.Equal(TimeSpan.FromSeconds(7), Circuits.GetTimeout(Node2));
+    }
+
+    [Fact]
     [Trait("Decision", "D19")]
     public void A_peer_that_left_does_not_count_among_the_others()
     {
