@@ -62,7 +62,7 @@ internal sealed class HeldMessages
     public void BeginGrace(CircuitGate addressee, TimeSpan now)
     {
         _grace = new(_node.Settings.Fallback, now);
-        _grace.OnFailure(addressee);
+        _grace.OnFailure(addressee.Circuit, addressee.Peer);
     }
 
     /// <summary>Chooses the limits. Call it before the first message is held, and then periodically.</summary>

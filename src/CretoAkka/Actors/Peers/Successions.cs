@@ -14,8 +14,8 @@ namespace CretoAkka.Peers;
 /// session. So the client's circuit sends its last replies, and only then does the successor open its session. The
 /// client stays a peer, because the application may keep or watch its references.
 /// </remarks>
-/// <param name="gates">The gates of all peers.</param>
-internal sealed class Successions(IEnumerable<CircuitGate> gates)
+/// <param name="peers">All peers of this node.</param>
+internal sealed class Successions(IEnumerable<Peer> peers)
 {
     private readonly Lock _lock = new();
     private readonly HashSet<Peer> _successors = [];
@@ -28,14 +28,14 @@ internal sealed class Successions(IEnumerable<CircuitGate> gates)
     /// Returns the peers under whose names a peer's process may have got messages before: its clients, and the peers
     /// that have moved to another node. The process may still reply to the senders of those messages.
     /// </summary>
-    public IEnumerable<Peer> FormerNamesOf(Peer peer) => gates.Select(gate => gate.Peer)
+    public IEnumerable<Peer> FormerNamesOf(Peer peer) => peers
         .Where(other => other != peer && (_moved.ContainsKey(other) || IsClientOf(other, peer.Session.Incarnation)));
 
     /// <summary>Makes a peer the successor of the clients of the process that has answered at its address.</summary>
     /// <returns>False while such a client still has replies on their way.</returns>
     public bool TryTakeOver(Peer peer, long incarnation)
     {
-        var clients = gates.Select(gate => gate.Peer).Where(other => IsClientOf(other, incarnation)).ToList();
+        var clients = peers.Where(other => IsClientOf(other, incarnation)).ToList();
         lock (_lock)
         {
             foreach (var client in clients.Where(client => client.Successor is null))
@@ -75,8 +75,8 @@ internal sealed class Successions(IEnumerable<CircuitGate> gates)
         {
             if (!_successors.Remove(successor))
                 return;
-            foreach (var gate in gates.Where(gate => gate.Peer.Successor == successor))
-                gate.Peer.Successor = null;
+            foreach (var client in peers.Where(client => client.Successor == successor))
+                client.Successor = null;
         }
     }
 

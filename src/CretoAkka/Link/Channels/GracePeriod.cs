@@ -60,9 +60,9 @@ internal sealed class GracePeriod(FallbackSettings limits, TimeSpan began, TimeS
     }
 
     /// <summary>Records the latest failure of a circuit. A later one never takes the grace back.</summary>
-    public void OnFailure(CircuitGate gate)
+    public void OnFailure(Circuit circuit, Peer peer)
     {
-        if (HasGrace(gate.Circuit, gate.Peer))
+        if (HasGrace(circuit, peer))
             _length = FullLength;
     }
 

@@ -71,8 +71,8 @@ internal sealed class PeerChannel
     public PeerChannel(CircuitGate gate, NodeContext node, IActorRef latency, IChannelOwner owner)
     {
         (_gate, _node, _latency, _owner) = (gate, node, latency, owner);
-        _policy = SessionPolicies.Of(gate, node);
-        Drops = new(gate, node);
+        _policy = SessionPolicies.Of(gate.Peer.Settings, node);
+        Drops = new(gate.Peer, node);
         Queue = new(gate, node, () => Sender, Drops, _anomalies);
     }
 
@@ -270,7 +270,7 @@ internal sealed class PeerChannel
     /// <summary>Applies changed settings of the circuit.</summary>
     public void ApplySettings()
     {
-        _policy = SessionPolicies.Of(_gate, _node);
+        _policy = SessionPolicies.Of(_gate.Peer.Settings, _node);
         _session?.ApplyPolicy(_policy);
     }
 
@@ -386,7 +386,7 @@ internal sealed class PeerChannel
     {
         _targets = new((ExtendedActorSystem)_owner.Context.System);
         var dispatcher = new TargetDispatcher(_gate, _node, _targets, _anomalies);
-        return new(_gate, _node, _policy, dispatcher, _anomalies);
+        return new(_gate.Peer, _node, _policy, dispatcher, _anomalies);
     }
 
     // Handles indirect news about the peer. These events change when the peer is pinged or probed, and are not outcomes

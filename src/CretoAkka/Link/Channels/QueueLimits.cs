@@ -34,7 +34,7 @@ internal sealed class QueueLimits(
     public void Enter(CircuitState state, TimeSpan now)
     {
         Grace = state == CircuitState.Closed ? null : Grace ?? new(Settings, now);
-        Grace?.OnFailure(gate);
+        Grace?.OnFailure(gate.Circuit, gate.Peer);
     }
 
     /// <summary>Gives the queue the limits of the peer's present state.</summary>

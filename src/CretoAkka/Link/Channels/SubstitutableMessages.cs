@@ -14,7 +14,7 @@ namespace CretoAkka.Channels;
 /// positions in the queue. Used only by the circuit's actor.
 /// </summary>
 /// <remarks>A stand-in gets a message at the path for which it was meant.</remarks>
-internal sealed class SubstitutableMessages(CircuitGate gate, NodeContext node, OutboundQueue<Outgoing> queue)
+internal sealed class SubstitutableMessages(Peer peer, NodeContext node, OutboundQueue<Outgoing> queue)
 {
     private const int Slack = 16;
 
@@ -70,9 +70,9 @@ internal sealed class SubstitutableMessages(CircuitGate gate, NodeContext node, 
             var route = (message.Item as RoutedMessage)?.Route;
             var payload = message.Item.ObjectOrSelf; // The router reads it later.
             var bytes = message.Item.IsSerialized && payload is not Outgoing
-                ? SerializeOnce.Snapshot(node.Codec, payload, message.Item, isPlain: !gate.Peer.HasSession)
+                ? SerializeOnce.Snapshot(node.Codec, payload, message.Item, isPlain: !peer.HasSession)
                 : null;
-            taken.Add(new(gate.Peer.Id, payload, left) { Route = route, SerializeOnce = bytes });
+            taken.Add(new(peer.Id, payload, left) { Route = route, SerializeOnce = bytes });
         }
         Array.ForEach(_classes, static waiting => waiting.Clear());
         return taken;

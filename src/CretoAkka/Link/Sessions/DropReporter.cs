@@ -18,16 +18,16 @@ namespace CretoAkka.Sessions;
 /// A message can fail in three places: this node refuses to queue it, it ends in a queue, or the receiving node cannot
 /// deliver it. Only <see cref="PayloadCodec"/> (serialization) and the peer table (unknown peers) add explanations.
 /// </remarks>
-internal sealed class DropReporter(CircuitGate gate, NodeContext node)
+internal sealed class DropReporter(Peer peer, NodeContext node)
 {
     // The last message that Undelivered has reported. Ended skips this message, so that the loss is not reported twice.
     private Outgoing? _undelivered;
     private (PendingOutcome Outcome, string Reason)? _lastLoss;
     private string? _whyNoAddress;
 
-    private PeerId Peer => gate.Peer.Id;
+    private PeerId Peer => peer.Id;
 
-    private IActorRef Circuit => gate.Peer.Actor;
+    private IActorRef Circuit => peer.Actor;
 
     // This node refuses to queue the message.
 
@@ -189,7 +189,7 @@ internal sealed class DropReporter(CircuitGate gate, NodeContext node)
             _ => $"{Peer} cannot read it: it needs the same type and the same serializer. Its log says more.",
         });
         if (routed is not null && status != DeliveryStatus.Unconfirmed) // A target that got it may still answer.
-            AskFailures.OnRefused(gate.Peer, message.Message, routed.Route, refusal.Reason);
+            AskFailures.OnRefused(peer, message.Message, routed.Route, refusal.Reason);
     }
 
     /// <summary>Returns the explanation for a reply that arrived at this node after its recipient had ended.</summary>

@@ -1,6 +1,5 @@
 using CretoAkka.Configuration;
 using CretoAkka.Core.Sessions;
-using CretoAkka.Gates;
 
 namespace CretoAkka.Sessions;
 
@@ -8,7 +7,7 @@ namespace CretoAkka.Sessions;
 internal static class SessionPolicies
 {
     /// <summary>Returns the policy for the peer's current settings.</summary>
-    public static SessionPolicy Of(CircuitGate gate, NodeContext node)
+    public static SessionPolicy Of(PeerSettings peer, NodeContext node)
     {
         var session = node.Settings.Session;
         // The default window grows automatically. A window size that the user has set may be meant as an upper limit,
@@ -21,14 +20,14 @@ internal static class SessionPolicies
             WindowBytes = (int)session.WindowBytes,
             WindowMaxBytes = isDefaultWindow ? SessionSettings.UsualMaxWindow : (int)session.WindowMaxBytes,
             MinTimeout = session.MinTimeout,
-            MaxTimeout = gate.Peer.Settings.AdaptiveTimeout?.MaxTimeout ?? gate.Peer.Settings.RequestTimeout,
+            MaxTimeout = peer.AdaptiveTimeout?.MaxTimeout ?? peer.RequestTimeout,
             // Sends enough markers within one timeout for a silent peer to reach the threshold.
-            MarkersPerTimeout = gate.Peer.Settings.Circuit.FailureThreshold,
-            FirstMarkers = gate.Peer.Settings.AdaptiveTimeout?.MinSamples ?? 0,
+            MarkersPerTimeout = peer.Circuit.FailureThreshold,
+            FirstMarkers = peer.AdaptiveTimeout?.MinSamples ?? 0,
             KeepAlive = session.KeepAlive,
             FrameBytes = Math.Min(SessionPolicy.Default.FrameBytes, node.Codec.MaxFrameBytes),
-            DeliveryTimeout = session.DeliveryTimeoutFor(gate.Peer.Settings),
-            MaxWaitBehindData = gate.Peer.Settings.RequestTimeout,
+            DeliveryTimeout = session.DeliveryTimeoutFor(peer),
+            MaxWaitBehindData = peer.RequestTimeout,
             TimerLateness = node.TimerLateness,
         };
     }

@@ -12,7 +12,7 @@ namespace CretoAkka.Sessions.Inbound;
 /// messages that fail verification. Use this class only under the lock of the <see cref="PeerSessions"/>.
 /// </summary>
 internal sealed class InboundAuthenticator(
-    CircuitGate gate, NodeContext node, PeerSessions sessions, AnomalyLog anomalies)
+    Peer peer, NodeContext node, PeerSessions sessions, AnomalyLog anomalies)
 {
     // A denial is the signed UnknownSession answer. Signing is expensive, and anybody can trigger a denial by sending a
     // frame, so denials are rate-limited.
@@ -98,7 +98,7 @@ internal sealed class InboundAuthenticator(
         {
             _isCharged = true;
             node.Authentication.Charge(
-                gate.Peer.Id, "It signed a frame that is invalid, or that belongs to another process.");
+                peer.Id, "It signed a frame that is invalid, or that belongs to another process.");
         }
         return null;
     }
@@ -110,7 +110,7 @@ internal sealed class InboundAuthenticator(
     public MemberReports.Reported? Read(AuthenticatedPrimaryReport message)
     {
         if (Handshake.Open(message) is { } report)
-            return new(gate.Peer.Id, report.Primary, report.View, report.IsWithdrawn, report.Failing);
+            return new(peer.Id, report.Primary, report.View, report.IsWithdrawn, report.Failing);
         anomalies.Increment(SessionAnomaly.WrongNonce);
         return null;
     }
@@ -119,7 +119,7 @@ internal sealed class InboundAuthenticator(
     public void Drop(AuthenticationFailure failure)
     {
         anomalies.Increment(SessionAnomaly.Unauthenticated);
-        node.Authentication.Drop(gate.Peer.Id, failure);
+        node.Authentication.Drop(peer.Id, failure);
     }
 
     private void Deny(ulong nonce, IActorRef sender, TimeSpan now)
@@ -128,7 +128,7 @@ internal sealed class InboundAuthenticator(
         if (now < _nextDenial)
             return;
         _nextDenial = now + MinDenialInterval;
-        sender.Tell(Handshake.Deny(nonce), gate.Peer.Actor);
+        sender.Tell(Handshake.Deny(nonce), peer.Actor);
     }
 
     // Only a frame with something new resumes a displaced session. Otherwise replays would disturb the active one.

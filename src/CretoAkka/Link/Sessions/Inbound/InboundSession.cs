@@ -18,7 +18,7 @@ namespace CretoAkka.Sessions.Inbound;
 /// circuit's actor.
 /// </summary>
 internal sealed class InboundSession(
-    CircuitGate gate, NodeContext node, SessionPolicy policy, TargetDispatcher dispatcher, AnomalyLog anomalies)
+    Peer peer, NodeContext node, SessionPolicy policy, TargetDispatcher dispatcher, AnomalyLog anomalies)
 {
     // A timer that is later than this shows that the process was paused.
     private static readonly TimeSpan MaxTimerDelay = TimeSpan.FromSeconds(1);
@@ -26,7 +26,7 @@ internal sealed class InboundSession(
     // About one packet. On a slow link a larger frame would delay an acknowledgement by more than it can report.
     private const int MaxUrgentRideBytes = 1400;
 
-    private readonly PeerSessions _sessions = node.InboundSessions.Acquire(gate.Peer.Id, node);
+    private readonly PeerSessions _sessions = node.InboundSessions.Acquire(peer.Id, node);
     private InboundAuthenticator? _authenticator;
     private ReportThrottle? _reports;
     private AckRecipients _recipients = new(); // Those of the latest frame's session.
@@ -42,15 +42,15 @@ internal sealed class InboundSession(
     public Address? Address => _recipients.Address;
 
     /// <summary>Identifies the process that sends the frames, with or without keys. 0 before the first frame.</summary>
-    public long Process => _sessions.Active?.Process ?? gate.Peer.Session.Incarnation;
+    public long Process => _sessions.Active?.Process ?? peer.Session.Incarnation;
 
     /// <summary>Whether the sender of the latest frame knows this node under another name.</summary>
     public bool UsesAlias => _sessions.Active is { Alias.Length: > 0 };
 
-    private InboundAuthenticator Authenticator => _authenticator ??= new(gate, node, _sessions, anomalies);
+    private InboundAuthenticator Authenticator => _authenticator ??= new(peer, node, _sessions, anomalies);
 
     // How long a message may wait for its target actor to be created, and how long the target has to confirm it.
-    private TimeSpan Timeout => node.Settings.Session.DeliveryTimeoutFor(gate.Peer.Settings);
+    private TimeSpan Timeout => node.Settings.Session.DeliveryTimeoutFor(peer.Settings);
 
     /// <summary>Handles a message of the peer. Call <see cref="Advance"/> afterwards.</summary>
     /// <returns>What the message shows about the peer, as far as this node can verify it.</returns>
@@ -125,7 +125,7 @@ internal sealed class InboundSession(
             {
                 var due = session.Inbox?.AckDueAt;
                 if (due <= (mayWait ? now : TimeSpan.MaxValue))
-                    session.Recipients.Tell(CreateAck(session, now), gate.Peer.Actor);
+                    session.Recipients.Tell(CreateAck(session, now), peer.Actor);
                 else
                     _nextAck = Times.Earliest(_nextAck, due);
             }
@@ -156,7 +156,7 @@ internal sealed class InboundSession(
             var ack = CreateAck(session, now);
             if (mayRide && bytes + AckCodec.SizeOf(ack) <= maxBytes)
                 return ack;
-            session.Recipients.Tell(ack, gate.Peer.Actor);
+            session.Recipients.Tell(ack, peer.Actor);
             return null;
         }
     }
@@ -164,7 +164,7 @@ internal sealed class InboundSession(
     /// <summary>
     /// Releases the session's state when the peer is removed. The state is retained, in case the peer comes back.
     /// </summary>
-    public void Retire() => node.InboundSessions.Release(gate.Peer.Id);
+    public void Retire() => node.InboundSessions.Release(peer.Id);
 
     // Returns when the inbox has work next.
     private TimeSpan? AdvanceInbox(Inbox inbox, bool wasPaused, TimeSpan now)
@@ -188,7 +188,7 @@ internal sealed class InboundSession(
                 break;
             case Hello m when _sessions.HasEnded(m.Nonce):
                 anomalies.Increment(SessionAnomaly.WrongNonce);
-                sender.Tell(new UnknownSession(node.Name, m.Nonce, node.Incarnation), gate.Peer.Actor);
+                sender.Tell(new UnknownSession(node.Name, m.Nonce, node.Incarnation), peer.Actor);
                 break;
             case Hello m when HasCommonVersion(m):
                 Welcome(m, sender);
@@ -206,8 +206,8 @@ internal sealed class InboundSession(
                 if (session.State == SessionState.Proposed)
                     SendAck(now, mayWait: false); // It may end another session, whose sender resends what has no ack.
                 _sessions.Activate(session);
-                if (gate.Peer.Session.Incarnation != session.Process)
-                    gate.Peer.Session = gate.Peer.Session with { Incarnation = session.Process };
+                if (peer.Session.Incarnation != session.Process)
+                    peer.Session = peer.Session with { Incarnation = session.Process };
                 _recipients = session.Recipients;
                 _recipients.Reset(sender);
                 return Deliver(m, now) ? PeerActivity.NewData : PeerActivity.Alive;
@@ -216,10 +216,10 @@ internal sealed class InboundSession(
                 // Do not answer UnknownSession: the peer would begin a new session and resend messages that have
                 // already arrived.
                 anomalies.Increment(SessionAnomaly.WrongNonce);
-                node.MessageLog.NotRead(gate.Peer.Id, "frame", "it is cut off or damaged");
+                node.MessageLog.NotRead(peer.Id, "frame", "it is cut off or damaged");
                 break;
             case Frame m:
-                sender.Tell(new UnknownSession(node.Name, m.Nonce, node.Incarnation), gate.Peer.Actor);
+                sender.Tell(new UnknownSession(node.Name, m.Nonce, node.Incarnation), peer.Actor);
                 break;
         }
         return PeerActivity.Alive;
@@ -231,7 +231,7 @@ internal sealed class InboundSession(
         if (node.Settings.Quorum.FaultModel != Core.Quorums.FaultModel.Crash)
             anomalies.Increment(SessionAnomaly.Unauthenticated);
         else if (_sessions.Find(m.Nonce) is { } session && session.Owner == _sessions && session.TryAccept(m))
-            (_reports ??= new(gate.Peer)).Add(new(gate.Peer.Id, m.Primary, m.View, m.IsWithdrawn, Failing: []), now);
+            (_reports ??= new(peer)).Add(new(peer.Id, m.Primary, m.View, m.IsWithdrawn, Failing: []), now);
         else
             anomalies.Increment(SessionAnomaly.WrongNonce);
     }
@@ -249,19 +249,19 @@ internal sealed class InboundSession(
     }
 
     private void Answer(Welcome welcome, IActorRef to) =>
-        to.Tell(welcome with { MaxBytes = node.Codec.MaxFrameBytes }, gate.Peer.Actor);
+        to.Tell(welcome with { MaxBytes = node.Codec.MaxFrameBytes }, peer.Actor);
 
     // Warns if the peer sends from an address other than its configured address. A node sends from the address that it
     // announces, and Akka accepts messages for that node only at the same address. So a mismatch means either that
     // another node uses the peer's name, or that the configured address is wrong and messages do not reach the peer.
     private void CheckAddress(Address from)
     {
-        if (from.Host is null || gate.Peer.Address is null)
+        if (from.Host is null || peer.Address is null)
             return;
-        var known = RemoteTransport.Parse(gate.Peer.Address).Address;
+        var known = RemoteTransport.Parse(peer.Address).Address;
         var isSame = string.Equals(from.HostPort(), known.HostPort(), StringComparison.OrdinalIgnoreCase);
         if (known.Host is not null && !isSame)
-            node.MessageLog.DuplicateNodeName(gate.Peer.Id, from, known);
+            node.MessageLog.DuplicateNodeName(peer.Id, from, known);
     }
 
     // The first frame of a session selects the inbox, because its format shows the sender's wire version. Returns
@@ -296,7 +296,7 @@ internal sealed class InboundSession(
             case AuthenticatedPrimaryReport m:
                 if (Authenticator.Read(m) is not { } report)
                     return PeerActivity.None;
-                (_reports ??= new(gate.Peer)).Add(report, now);
+                (_reports ??= new(peer)).Add(report, now);
                 return PeerActivity.Alive;
             default:
                 Authenticator.Drop(AuthenticationFailure.NoProof);
