@@ -13,9 +13,9 @@ namespace CretoAkka.Circuits;
 /// Logs the notices of one circuit's gate, and publishes them as events. Used only by the circuit's actor.
 /// </summary>
 internal sealed class CircuitAnnouncer(
-    CircuitGate gate, CircuitContext shared, Subscriptions subscriptions, ILoggingAdapter log)
+    ICircuitView view, CircuitContext shared, Subscriptions subscriptions, ILoggingAdapter log)
 {
-    private readonly OutageLog _outages = new(gate, log);
+    private readonly OutageLog _outages = new(view, log);
 
     /// <summary>Announces a change of state. An exception in a subscriber is logged, and not passed on.</summary>
     /// <param name="t">The transition.</param>

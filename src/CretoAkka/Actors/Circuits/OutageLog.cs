@@ -8,9 +8,9 @@ namespace CretoAkka.Circuits;
 /// Warns of the beginning and the end of a peer's outage, and logs the probes between them for debugging. Used only by
 /// the circuit's actor.
 /// </summary>
-internal sealed class OutageLog(CircuitGate gate, ILoggingAdapter log)
+internal sealed class OutageLog(ICircuitView view, ILoggingAdapter log)
 {
-    private readonly TimeSpan _createdAt = gate.Now;
+    private readonly TimeSpan _createdAt = view.Now;
     private long _outage;
     private long _explainedOutage;
     private TimeSpan? _began;
@@ -19,12 +19,12 @@ internal sealed class OutageLog(CircuitGate gate, ILoggingAdapter log)
 
     private TimeSpan Began => _began ?? _createdAt;
 
-    private double Seconds => Math.Round((gate.Now - Began).TotalSeconds, 1);
+    private double Seconds => Math.Round((view.Now - Began).TotalSeconds, 1);
 
     // If the peer was removed during this outage, its counters have ended with it.
-    private object Lost => gate.Peer.HadAddress && Began <= _createdAt
+    private object Lost => view.Peer.HadAddress && Began <= _createdAt
         ? "all that were sent while the peer was removed"
-        : gate.Peer.Counters.LostMessages - _lostBefore;
+        : view.Peer.Counters.LostMessages - _lostBefore;
 
     public void OnTransition(CircuitTransition t)
     {
@@ -65,13 +65,13 @@ internal sealed class OutageLog(CircuitGate gate, ILoggingAdapter log)
         if (!_isExpected || Lost is not 0L)
             log.Warning(
                 "Circuit {Peer} is no longer suspected, after {Seconds} s. Messages lost meanwhile: {Count}",
-                gate.Peer.Id, Seconds, Lost);
+                view.Peer.Id, Seconds, Lost);
         _isExpected = false;
     }
 
     private void Track(in CircuitStats stats)
     {
         if (stats.Outage is { } outage && outage.Number != _outage)
-            (_outage, _began, _lostBefore) = (outage.Number, gate.Now - outage.Length, gate.Peer.Counters.LostMessages);
+            (_outage, _began, _lostBefore) = (outage.Number, view.Now - outage.Length, view.Peer.Counters.LostMessages);
     }
 }

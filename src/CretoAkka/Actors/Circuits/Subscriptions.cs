@@ -15,7 +15,7 @@ namespace CretoAkka.Circuits;
 /// the actor stops. This type names the peer's reference instead, and stores the subscribers in the <see cref="Peer"/>.
 /// Subscriptions therefore survive the replacement of the actor.
 /// </remarks>
-internal readonly struct Subscriptions(CircuitGate gate, PayloadCodec codec, IActorContext context)
+internal readonly struct Subscriptions(ICircuitView view, PayloadCodec codec, IActorContext context)
 {
     /// <summary>Returns whether a message is one of Akka's four that subscribe to an FSM or unsubscribe.</summary>
     public static bool Concern(object message) =>
@@ -35,20 +35,20 @@ internal readonly struct Subscriptions(CircuitGate gate, PayloadCodec codec, IAc
 
     /// <summary>Removes a subscriber.</summary>
     public void Remove(IActorRef subscriber) =>
-        gate.Peer.Subscribers = gate.Peer.Subscribers.Remove(context.Unwatch(subscriber));
+        view.Peer.Subscribers = view.Peer.Subscribers.Remove(context.Unwatch(subscriber));
 
     /// <summary>Watches the subscribers that a previous actor of the circuit accepted.</summary>
     public void WatchAll()
     {
-        foreach (var subscriber in gate.Peer.Subscribers)
+        foreach (var subscriber in view.Peer.Subscribers)
             context.Watch(subscriber);
     }
 
     /// <summary>Notifies every subscriber of a transition.</summary>
     public void Publish(CircuitState from, CircuitState to)
     {
-        foreach (var subscriber in gate.Peer.Subscribers)
-            subscriber.Tell(new Transition<CircuitState>(PeerRef.Of(gate, codec), from, to));
+        foreach (var subscriber in view.Peer.Subscribers)
+            subscriber.Tell(new Transition<CircuitState>(PeerRef.Of(view, codec), from, to));
     }
 
     // Only actors of this node may subscribe: watching an actor on a hung node can put that node in quarantine.
@@ -57,10 +57,10 @@ internal readonly struct Subscriptions(CircuitGate gate, PayloadCodec codec, IAc
         if (subscriber.Path.Address.HasGlobalScope)
         {
             var log = context.GetLogger();
-            log.Warning("Circuit {Peer}: {Subscriber} cannot subscribe from another node", gate.Peer.Id, subscriber);
+            log.Warning("Circuit {Peer}: {Subscriber} cannot subscribe from another node", view.Peer.Id, subscriber);
             return;
         }
-        gate.Peer.Subscribers = gate.Peer.Subscribers.Add(context.Watch(subscriber));
-        subscriber.Tell(new CurrentState<CircuitState>(PeerRef.Of(gate, codec), state));
+        view.Peer.Subscribers = view.Peer.Subscribers.Add(context.Watch(subscriber));
+        subscriber.Tell(new CurrentState<CircuitState>(PeerRef.Of(view, codec), state));
     }
 }

@@ -18,7 +18,7 @@ namespace CretoAkka.Gates;
 /// circuit, counting its success, and rejecting a call before the open period ends. The caller of a method whose name
 /// ends in <c>Locked</c> must hold the lock. Every other method takes the lock itself if it needs it.
 /// </remarks>
-internal sealed class CircuitGate
+internal sealed class CircuitGate : ICircuitView
 {
     private readonly Lock _lock = new();
     private readonly NodeClock _clock;

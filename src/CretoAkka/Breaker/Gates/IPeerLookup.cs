@@ -7,8 +7,8 @@ namespace CretoAkka.Gates;
 /// <summary>Serves the references that outlive the gate of their peer. Thread-safe.</summary>
 internal interface IPeerLookup
 {
-    /// <summary>Returns the gate of a peer, or null if the peer is unknown.</summary>
-    CircuitGate? Find(PeerId peer);
+    /// <summary>Returns the circuit of a peer, or null if the peer is unknown.</summary>
+    ICircuitView? Find(PeerId peer);
 
     /// <summary>Refuses a message for a peer that has no gate, and fails its <c>Ask</c>.</summary>
     void RefuseAbsent(PeerId peer, object payload, Route? route, IActorRef reference);

@@ -15,7 +15,7 @@ namespace CretoAkka.Channels;
 /// </summary>
 /// <remarks>A quarantined peer gets no grace, nor does a local actor that has stopped.</remarks>
 internal sealed class QueueLimits(
-    CircuitGate gate, NodeContext node, OutboundQueue<Outgoing> queue, QueueAccount account)
+    ICircuitView view, NodeContext node, OutboundQueue<Outgoing> queue, QueueAccount account)
 {
     private const long Overhead = FallbackSettings.MessageOverhead;
 
@@ -34,13 +34,13 @@ internal sealed class QueueLimits(
     public void Enter(CircuitState state, TimeSpan now)
     {
         Grace = state == CircuitState.Closed ? null : Grace ?? new(Settings, now);
-        Grace?.OnFailure(gate.Circuit, gate.Peer);
+        Grace?.OnFailure(view.Circuit, view.Peer);
     }
 
     /// <summary>Gives the queue the limits of the peer's present state.</summary>
     public void Choose(bool isStoppedActor, TimeSpan now)
     {
-        var circuit = gate.Circuit;
+        var circuit = view.Circuit;
         var isCutOff = isStoppedActor || (Grace is not null && !circuit.AdmitsFreely);
         if (account.IsCutOff != isCutOff)
             account.Switch(queue.Unreserved());

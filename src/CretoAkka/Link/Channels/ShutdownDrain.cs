@@ -13,7 +13,7 @@ namespace CretoAkka.Channels;
 /// or that has spoken since it was cut off, and only as long as the peer keeps acknowledging messages. Used only by the
 /// circuit's actor.
 /// </summary>
-internal sealed class ShutdownDrain(CircuitGate gate, TimeSpan keepAlive)
+internal sealed class ShutdownDrain(ICircuitView view, TimeSpan keepAlive)
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(20);
 
@@ -33,7 +33,7 @@ internal sealed class ShutdownDrain(CircuitGate gate, TimeSpan keepAlive)
     public void Begin(ShutdownFlush.Begin request, PendingLedger ledger, IActorRef asker, IActorContext context)
     {
         _asker = asker;
-        _backlogDeadline = request.IsBacklogOnly ? gate.Now + request.Timeout : null;
+        _backlogDeadline = request.IsBacklogOnly ? view.Now + request.Timeout : null;
         if (request.IsBacklogOnly)
             _backlogEnd = ledger.Ended + ledger.Pending;
         _timer?.Cancel();
@@ -58,8 +58,8 @@ internal sealed class ShutdownDrain(CircuitGate gate, TimeSpan keepAlive)
         if (progress != _progress)
             (_progress, _progressAt) = (progress, now);
         var isAwaited = session is { IsEstablished: false } || now - _progressAt < MaxSilence(ended, session);
-        var isReached = gate.Circuit.State == CircuitState.Closed
-            || (gate.Circuit.Mode == CircuitMode.Automatic && session is { IsTargetStuck: true });
+        var isReached = view.Circuit.State == CircuitState.Closed
+            || (view.Circuit.Mode == CircuitMode.Automatic && session is { IsTargetStuck: true });
         return (isReached || IsBack(cutOffAt, now)) && isAwaited;
     }
 
@@ -72,16 +72,16 @@ internal sealed class ShutdownDrain(CircuitGate gate, TimeSpan keepAlive)
         _timer = null;
     }
 
-    private bool IsBack(TimeSpan? cutOffAt, TimeSpan now) => gate.Circuit.Mode != CircuitMode.Quarantined
-        && (gate.Peer.Liveness.HeardAt > cutOffAt || gate.Peer.Liveness.LastAckAt > cutOffAt)
-        && !gate.Peer.IsSilent(keepAlive, now);
+    private bool IsBack(TimeSpan? cutOffAt, TimeSpan now) => view.Circuit.Mode != CircuitMode.Quarantined
+        && (view.Peer.Liveness.HeardAt > cutOffAt || view.Peer.Liveness.LastAckAt > cutOffAt)
+        && !view.Peer.IsSilent(keepAlive, now);
 
     // How long the shutdown waits without progress. The circuit of a silent peer usually opens sooner, which also ends
     // the wait. This limit does not use the circuit's adaptive timeout, which is still long for a new peer. A peer that
     // defers only what came after the backlog is probably stopping too, and takes nothing but replies.
     private TimeSpan MaxSilence(long ended, OutboundSession? session) => Times.Max(
         session is { LacksTarget: true } && ended >= _backlogEnd ? keepAlive / 4 : keepAlive * 2,
-        gate.Latency.Stats.P99 * 2);
+        view.LatencyStats.P99 * 2);
 
     private sealed class CheckDue : ChannelProtocol.IChannelMessage
     {

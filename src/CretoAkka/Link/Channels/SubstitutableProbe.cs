@@ -11,7 +11,7 @@ namespace CretoAkka.Channels;
 /// A dead peer loses the message. So calls, reports and other messages first get one open timeout to decide, and a
 /// further message follows only a success.
 /// </remarks>
-internal sealed class SubstitutableProbe(CircuitGate gate)
+internal sealed class SubstitutableProbe(ICircuitView view)
 {
     // The circuit's successes when the latest probe was sent, and when the router was last asked for a message.
     private int? _successesAtProbe;
@@ -19,10 +19,10 @@ internal sealed class SubstitutableProbe(CircuitGate gate)
     private bool _hasPassedStandIn;
 
     /// <summary>From when on a message should probe the peer. Null if none should.</summary>
-    public TimeSpan? DueAt => gate.Circuit is { State: CircuitState.HalfOpen, ProbesInFlight: 0 } circuit
-        && gate.Peer.HealthCheck is not { IsWorking: true }
+    public TimeSpan? DueAt => view.Circuit is { State: CircuitState.HalfOpen, ProbesInFlight: 0 } circuit
+        && view.Peer.HealthCheck is not { IsWorking: true }
         && circuit.ProbesSucceeded != _successesAtProbe
-            ? NodeClock.SaturatingAdd(circuit.EnteredAt, gate.Peer.Settings.Circuit.OpenTimeout)
+            ? NodeClock.SaturatingAdd(circuit.EnteredAt, view.Peer.Settings.Circuit.OpenTimeout)
             : null;
 
     /// <summary>Records that a new message becomes the next probe.</summary>
@@ -32,11 +32,11 @@ internal sealed class SubstitutableProbe(CircuitGate gate)
     public bool TryRequest()
     {
         var before = _successesAtRequest;
-        _successesAtRequest = gate.Circuit.ProbesSucceeded;
+        _successesAtRequest = view.Circuit.ProbesSucceeded;
         return _successesAtRequest != before;
     }
 
-    public void OnSent() => _successesAtProbe = gate.Circuit.ProbesSucceeded;
+    public void OnSent() => _successesAtProbe = view.Circuit.ProbesSucceeded;
 
     /// <summary>
     /// Ends a probe for which no failure was reported, and returns whether it may count as a success. Beside a healthy
@@ -44,7 +44,7 @@ internal sealed class SubstitutableProbe(CircuitGate gate)
     /// </summary>
     public bool End()
     {
-        var mayCount = !_hasPassedStandIn || gate.Circuit.ProbesSucceeded > _successesAtProbe;
+        var mayCount = !_hasPassedStandIn || view.Circuit.ProbesSucceeded > _successesAtProbe;
         _hasPassedStandIn = false;
         return mayCount;
     }

@@ -13,7 +13,7 @@ namespace CretoAkka.Channels;
 /// the messages keep the order of the calls. Used only by the actor of the peer's circuit.
 /// </summary>
 internal sealed class WaitingSenders(
-    CircuitGate gate, NodeContext node, QueueLimits limits, OutboundQueue<Outgoing> queue)
+    ICircuitView view, NodeContext node, QueueLimits limits, OutboundQueue<Outgoing> queue)
 {
     /// <summary>
     /// How often to poll for room. Polling is needed because no notification arrives when another peer's queue frees
@@ -73,14 +73,14 @@ internal sealed class WaitingSenders(
     {
         var of = admitted.Traits!.Class;
         if (grantsCredit && limits.RoomFor(of) is var (messages, bytes))
-            gate.Peer.Credit?.Grant(of, messages, Math.Min(bytes, MaxCreditBytes), gate.Circuit.Generation);
+            view.Peer.Credit?.Grant(of, messages, Math.Min(bytes, MaxCreditBytes), view.Circuit.Generation);
         admitted.Request!.Complete((reply as Rejected)?.Reason);
     }
 
     /// <summary>Refuses the calls that wait for a stuck target, but not those that wait for its stand-in.</summary>
     public void RefuseForStuckTarget(string reason, TimeSpan now)
     {
-        var isClosed = gate.Circuit.AdmitsFreely;
+        var isClosed = view.Circuit.AdmitsFreely;
         if (!_patience.TryBeginScan(isClosed, now))
             return;
         var mayGoElsewhere = isClosed ? _patience.ExpectsTrip(now) : node.StandIns.HasStandIn();
@@ -113,7 +113,7 @@ internal sealed class WaitingSenders(
         {
             waiters.Dequeue();
             if (AgedOut(first.Message.Traits!) != first.AgedOut)
-                first.Message.Request.Fail(new TimeoutException(DropReporter.RoomByExpiry(gate.Peer.Id)));
+                first.Message.Request.Fail(new TimeoutException(DropReporter.RoomByExpiry(view.Peer.Id)));
             if (!first.Message.Request.TryClaim())
                 continue;
             message = first.Message.Traits is { Expiry: { } expiry } traits
@@ -132,7 +132,7 @@ internal sealed class WaitingSenders(
 
     // While the peer is cut off, a substitutable message goes to the fallback router instead of this peer's queue. So
     // the room that matters is the router's.
-    private bool HasRoom(Waiter waiter) => waiter.Message.Traits!.Substitutable && !gate.Circuit.AdmitsFreely
+    private bool HasRoom(Waiter waiter) => waiter.Message.Traits!.Substitutable && !view.Circuit.AdmitsFreely
         ? HasRoomAtRouter(waiter.Bytes)
         : limits.HasRoomFor(waiter.Message.Traits.Class, waiter.Bytes);
 

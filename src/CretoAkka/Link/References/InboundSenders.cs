@@ -8,17 +8,17 @@ namespace CretoAkka.References;
 /// <summary>
 /// Unwraps the messages received from one peer and creates the reference that appears as their sender. Not thread-safe.
 /// </summary>
-/// <param name="gate">The gate of the peer that the messages come from.</param>
+/// <param name="view">The circuit of the peer that the messages come from.</param>
 /// <param name="codec">Serializes the replies.</param>
 /// <param name="log">Reports attempts to stop a sender.</param>
 /// <param name="siblingsOf">Returns the other peers on the node of a peer.</param>
 /// <param name="isProven">Whether the peer's session is authenticated with keys.</param>
 internal sealed class InboundSenders(
-    CircuitGate gate, PayloadCodec codec, MessageLog log, Func<Peer, IEnumerable<CircuitGate>> siblingsOf,
+    ICircuitView view, PayloadCodec codec, MessageLog log, Func<Peer, IEnumerable<ICircuitView>> siblingsOf,
     bool isProven)
 {
     private readonly IActorRef _target =
-        isProven ? PeerRef.SenderOf(gate, codec, log, 0, isAsk: false, isProven) : PeerRef.Of(gate, codec);
+        isProven ? PeerRef.SenderOf(view, codec, log, 0, isAsk: false, isProven) : PeerRef.Of(view, codec);
 
     // The last envelope is cached: an actor often sends many messages of one type.
     private (string? Enveloped, RouteEnvelope Envelope, string Manifest, IActorRef? Sender) _last;
@@ -38,17 +38,17 @@ internal sealed class InboundSenders(
             _last = (payload.Manifest, read, manifest, null);
         }
         var envelope = _last.Envelope;
-        var sender = envelope.From == 0 || envelope.FromPath == TargetHashOf(gate.Peer)
+        var sender = envelope.From == 0 || envelope.FromPath == TargetHashOf(view.Peer)
             ? _target
             : SiblingAt(envelope.FromPath)
-                ?? (_last.Sender ??= PeerRef.SenderOf(gate, codec, log, envelope.From, envelope.IsAsk, isProven));
+                ?? (_last.Sender ??= PeerRef.SenderOf(view, codec, log, envelope.From, envelope.IsAsk, isProven));
         return (payload with { Serializer = envelope.Serializer, Manifest = _last.Manifest }, sender, envelope.To);
     }
 
     // All messages of a node arrive under one name, even if the application has added several of its actors as peers.
     private IActorRef? SiblingAt(ulong pathHash)
     {
-        foreach (var sibling in isProven ? [] : siblingsOf(gate.Peer))
+        foreach (var sibling in isProven ? [] : siblingsOf(view.Peer))
         {
             if (sibling.Peer.HasSession && TargetHashOf(sibling.Peer) == pathHash)
                 return PeerRef.Of(sibling, codec);

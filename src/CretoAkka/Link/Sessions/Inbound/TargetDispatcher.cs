@@ -12,14 +12,14 @@ namespace CretoAkka.Sessions.Inbound;
 /// only by the actor of the peer's circuit.
 /// </summary>
 internal sealed class TargetDispatcher(
-    CircuitGate gate, NodeContext node, TargetFinder targets, AnomalyLog anomalies)
+    ICircuitView view, NodeContext node, TargetFinder targets, AnomalyLog anomalies)
 {
     // A sentinel that Read returns for a message that is already handled and must not be delivered.
     private static readonly object Done = new();
 
     private readonly RelayLog _relayLog = new();
     private readonly InboundSenders _inbound = new(
-        gate, node.Codec, node.MessageLog, node.Peers.SiblingsOf,
+        view, node.Codec, node.MessageLog, node.Peers.SiblingsOf,
         isProven: node.Authentication.Authenticator is not null);
     private RefusingRef? _relayed;
 
@@ -27,8 +27,8 @@ internal sealed class TargetDispatcher(
     public IActorRef? Find(string path)
     {
         var target = targets.Find(path);
-        if (target is not null && gate.Peer.Session.MissingTarget is not null)
-            gate.Peer.Session = gate.Peer.Session with { MissingTarget = null };
+        if (target is not null && view.Peer.Session.MissingTarget is not null)
+            view.Peer.Session = view.Peer.Session with { MissingTarget = null };
         return target;
     }
 
@@ -36,12 +36,12 @@ internal sealed class TargetDispatcher(
     public void ReportMissing(string path, TimeSpan since, TimeSpan until)
     {
         if (node.Settings.Session.StuckTimeout is { Ticks: > 0 } stuck)
-            gate.Peer.Session = gate.Peer.Session with { MissingTarget = new(path, since + stuck, until) };
+            view.Peer.Session = view.Peer.Session with { MissingTarget = new(path, since + stuck, until) };
     }
 
     /// <summary>Returns whether a message is a reply to an actor of this node, and not to an <c>Ask</c>.</summary>
     public bool IsReplyToActor(in Payload payload) =>
-        gate.Peer.Channel.ReplyTargets?.IsActor(_inbound.Open(payload).To) == true;
+        view.Peer.Channel.ReplyTargets?.IsActor(_inbound.Open(payload).To) == true;
 
     /// <summary>
     /// Deserializes a message and delivers it to the target, or to the actor whose path it names. A reply goes to the
@@ -72,8 +72,8 @@ internal sealed class TargetDispatcher(
             return TellOther(path, message, sender);
         if (target is null)
             return Dispatched.NoActor;
-        message = AskFailures.Translate(message, target, gate.Peer.Id);
-        var told = delivery is { } number ? new CircuitProtocol.Delivery(gate.Peer.Id, message, number) : message;
+        message = AskFailures.Translate(message, target, view.Peer.Id);
+        var told = delivery is { } number ? new CircuitProtocol.Delivery(view.Peer.Id, message, number) : message;
         Tell(target, told, sender);
         return Dispatched.ToTarget;
     }
@@ -85,11 +85,11 @@ internal sealed class TargetDispatcher(
     public void ReportUnreadable(string manifest, string reason)
     {
         anomalies.Increment(SessionAnomaly.UnreadablePayload);
-        node.MessageLog.NotRead(gate.Peer.Id, manifest, reason);
+        node.MessageLog.NotRead(view.Peer.Id, manifest, reason);
     }
 
     /// <summary>Logs deliveries that the target did not confirm in time.</summary>
-    public void ReportUnconfirmed(int count) => node.MessageLog.Unconfirmed(gate.Peer.Id, count);
+    public void ReportUnconfirmed(int count) => node.MessageLog.Unconfirmed(view.Peer.Id, count);
 
     // Returns null if this node cannot read the message, or if the peer may not send it. A relayed message gets a
     // sender that identifies no peer, so that the application does not attribute the message to the relaying peer.
@@ -97,7 +97,7 @@ internal sealed class TargetDispatcher(
     {
         var message = node.Codec.Read(payload, out var refusal);
         if (message is RelayedMessage)
-            sender = _relayed ??= new(gate.Peer, gate.Peer.Actor.Path / "relayed", RefuseReply);
+            sender = _relayed ??= new(view.Peer, view.Peer.Actor.Path / "relayed", RefuseReply);
         var read = message is RelayedMessage relayed ? Unwrap(relayed, out refusal) : message;
         if (read is null)
             ReportUnreadable(payload.Manifest, refusal ?? "this node may not relay it");
@@ -113,9 +113,9 @@ internal sealed class TargetDispatcher(
             return null;
         if (relayed.Addressee != node.Name)
         {
-            if (relayed.Author != gate.Peer.Id.Value)
+            if (relayed.Author != view.Peer.Id.Value)
                 return null;
-            gate.Peer.Actor.Tell(new ChannelProtocol.RelayRequested(relayed), ActorRefs.NoSender);
+            view.Peer.Actor.Tell(new ChannelProtocol.RelayRequested(relayed), ActorRefs.NoSender);
             return Done;
         }
         if (!_relayLog.IsNew(relayed))
@@ -127,7 +127,7 @@ internal sealed class TargetDispatcher(
     {
         if (targets.Resolve(path) is not { } recipient)
             return Dispatched.NoActor;
-        Tell(recipient, AskFailures.Translate(message, recipient, gate.Peer.Id), sender);
+        Tell(recipient, AskFailures.Translate(message, recipient, view.Peer.Id), sender);
         return Dispatched.Elsewhere;
     }
 
@@ -138,18 +138,18 @@ internal sealed class TargetDispatcher(
     }
 
     private void RefuseReply(object reply) =>
-        node.MessageLog.Refuse(gate.Peer.Id, reply, DropReporter.ReplyToRelayed, gate.Peer.Actor);
+        node.MessageLog.Refuse(view.Peer.Id, reply, DropReporter.ReplyToRelayed, view.Peer.Actor);
 
     // A reply whose recipient has ended is dropped without a warning. That is normal after an Ask has timed out.
     private Dispatched Reply(object message, IActorRef sender, ulong token)
     {
-        var recipient = gate.Peer.Channel.ReplyTargets?.ResolveRecipient(token) ?? ResolveUnderOtherName(token);
+        var recipient = view.Peer.Channel.ReplyTargets?.ResolveRecipient(token) ?? ResolveUnderOtherName(token);
         if (recipient is not null)
-            Tell(recipient, AskFailures.Translate(message, recipient, gate.Peer.Id), sender);
-        else if (gate.Peer.Channel.ReplyTargets is { HasOverflowed: true })
-            node.MessageLog.ReplyDropped(gate.Peer.Id, message, DropReporter.RecipientForgotten, gate.Peer.Actor);
+            Tell(recipient, AskFailures.Translate(message, recipient, view.Peer.Id), sender);
+        else if (view.Peer.Channel.ReplyTargets is { HasOverflowed: true })
+            node.MessageLog.ReplyDropped(view.Peer.Id, message, DropReporter.RecipientForgotten, view.Peer.Actor);
         else
-            node.MessageLog.Drop(message, DropReporter.RecipientEnded(gate.Peer.Id), gate.Peer.Actor);
+            node.MessageLog.Drop(message, DropReporter.RecipientEnded(view.Peer.Id), view.Peer.Actor);
         return Dispatched.Elsewhere;
     }
 
@@ -157,7 +157,7 @@ internal sealed class TargetDispatcher(
     // a process that was sent a token knows it.
     private IActorRef? ResolveUnderOtherName(ulong token) => node.Authentication.Authenticator is not null
         ? null
-        : node.Peers.SiblingsOf(gate.Peer).Select(sibling => sibling.Peer).Concat(node.Peers.FormerNamesOf(gate.Peer))
+        : node.Peers.SiblingsOf(view.Peer).Select(sibling => sibling.Peer).Concat(node.Peers.FormerNamesOf(view.Peer))
             .Select(other => other.Channel.ReplyTargets?.ResolveRecipient(token))
             .FirstOrDefault(recipient => recipient is not null);
 }

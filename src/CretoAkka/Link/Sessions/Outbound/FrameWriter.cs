@@ -15,7 +15,7 @@ namespace CretoAkka.Sessions.Outbound;
 /// only by the actor of the peer's circuit.
 /// </summary>
 internal sealed class FrameWriter(
-    CircuitGate gate, NodeContext node, IPeerTransport transport, DropReporter drops, Func<InboundSession?> inbound)
+    ICircuitView view, NodeContext node, IPeerTransport transport, DropReporter drops, Func<InboundSession?> inbound)
     : IPeerWay<Outgoing>
 {
     private long _connection = transport.Connection;
@@ -47,13 +47,13 @@ internal sealed class FrameWriter(
 
     public TimeSpan Turn => node.Authentication.Authenticator is null
         ? TimeSpan.Zero
-        : node.Peers.Membership?.TurnOf(gate.Peer.Id.Value) ?? TimeSpan.Zero;
+        : node.Peers.Membership?.TurnOf(view.Peer.Id.Value) ?? TimeSpan.Zero;
 
     /// <summary>Records that the peer has accepted a session.</summary>
     public void Open(ulong nonce, Dialect dialect)
     {
         (_nonce, Dialect) = (nonce, dialect);
-        node.OpenSessions.Add(nonce, gate.Peer);
+        node.OpenSessions.Add(nonce, view.Peer);
     }
 
     /// <summary>Allows frames on the transport's current connection.</summary>
@@ -65,11 +65,11 @@ internal sealed class FrameWriter(
     {
         // A removed peer's circuit may still be working through a burst. If it opened a session now, it would end
         // the session of the next circuit to the same node.
-        if (gate.IsRetired)
+        if (view.IsRetired)
             return;
         if (resolve)
             transport.Resolve();
-        transport.Tell(CreateHello(nonce, ping), gate.Peer.Actor);
+        transport.Tell(CreateHello(nonce, ping), view.Peer.Actor);
     }
 
     public Hello CreateHello(ulong nonce, long ping)
@@ -80,24 +80,24 @@ internal sealed class FrameWriter(
             Cluster = node.Cluster.Self,
         };
         if (node.Authentication.Authenticator is { } authenticator)
-            return (Handshake ??= new(authenticator, gate.Peer.Id, node, nonce)).Sign(hello);
-        return hello with { IsUnnamed = node.Settings.Node.Length == 0, To = gate.Peer.Id.Value };
+            return (Handshake ??= new(authenticator, view.Peer.Id, node, nonce)).Sign(hello);
+        return hello with { IsUnnamed = node.Settings.Node.Length == 0, To = view.Peer.Id.Value };
     }
 
     /// <summary>Makes a message the next hop of a detour, from this node to the peer.</summary>
     public Detoured CreateHop(Detoured message, ulong nonce) =>
         message with { From = node.Name, Nonce = nonce, Number = ++_hops, Key = Handshake?.Keys?.Detours };
 
-    public void Tell(LinkFrame<Outgoing> frame) => Dialect!.Tell(Write(frame), transport, gate.Peer.Actor);
+    public void Tell(LinkFrame<Outgoing> frame) => Dialect!.Tell(Write(frame), transport, view.Peer.Actor);
 
     /// <summary>Tells the peer which members this node cannot reach. Without keys, it names only the primary.</summary>
     public void Report(MemberReports.SendReport report, ulong nonce)
     {
         var written = new PrimaryReport(node.Name, nonce, ++_reports, report.Primary, report.View, report.IsWithdrawn);
         if (node.Authentication.Authenticator is null)
-            transport.Tell(written, gate.Peer.Actor);
+            transport.Tell(written, view.Peer.Actor);
         else if (Handshake?.Keys is { } keys)
-            transport.Tell(written with { Failing = report.Failing, Key = keys.Reports }, gate.Peer.Actor);
+            transport.Tell(written with { Failing = report.Failing, Key = keys.Reports }, view.Peer.Actor);
     }
 
     public void Left()
@@ -156,7 +156,7 @@ internal sealed class FrameWriter(
             Abandoned = frame.Abandoned,
             IsFollowed = frame.IsFollowed,
             Position = position,
-            Ack = inbound()?.TakeAck(transport, bytes, MaxBytesWithAck, gate.Now),
+            Ack = inbound()?.TakeAck(transport, bytes, MaxBytesWithAck, view.Now),
             Key = Handshake?.Keys?.Frames,
         };
     }
