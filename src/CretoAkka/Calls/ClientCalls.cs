@@ -84,7 +84,7 @@ internal sealed class ClientCalls(PeerTable peers, CallRunner calls, SlotTable s
     {
         if (IsClosed || TryGetOrAdd(peer) is not { } gate)
             return null;
-        gate.Peer.OnCalled();
+        gate.Peer.OnSolicited();
         if (waitsForPeer)
             gate.AdvanceToCall();
         if ((waitsForPeer && gate.Circuit.Mode == CircuitMode.Automatic)

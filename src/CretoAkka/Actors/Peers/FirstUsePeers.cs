@@ -40,7 +40,7 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
         if (!_nodes.Remove(peer, out var node))
             return;
         _entries.Remove(node);
-        node.Value.Gate.Peer.IsUnsolicited = false;
+        node.Value.Gate.Peer.OnSolicited();
     }
 
     /// <summary>

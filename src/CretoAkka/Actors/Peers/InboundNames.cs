@@ -31,12 +31,9 @@ internal sealed class InboundNames(PeerTable peers, NodeContext node)
         if (peers.Find(peer)?.Peer is not { } known)
             return peer;
         if (message is SessionProtocol.Hello hello)
-        {
-            known.Origin = new(address, hello.IsUnnamed, hello.KeepAlive, hello.Cluster);
-            known.Successor = null;
-        }
-        else if (known.Origin is null) // The peer was removed, and its session goes on.
-            known.Origin = new(address, IsUnnamed: false, KeepAlive: default);
+            known.OnHello(new(address, hello.IsUnnamed, hello.KeepAlive, hello.Cluster));
+        else
+            known.OnSessionContinued(address);
         return peer;
     }
 

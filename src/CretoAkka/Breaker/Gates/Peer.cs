@@ -34,14 +34,14 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// <summary>The name of the peer.</summary>
     public PeerId Id => id;
 
-    /// <summary>Whether the peer took messages before it was removed. Set before the peer becomes visible.</summary>
-    public bool HadAddress { get; set; }
+    /// <summary>Whether the peer took messages before it was removed.</summary>
+    public bool HadAddress { get; private set; }
 
-    /// <summary>Whether the peer has the name of this node. Set before other threads see the peer.</summary>
-    public bool IsSelf { get; set; }
+    /// <summary>Whether the peer has the name of this node.</summary>
+    public bool IsSelf { get; private set; }
 
     /// <summary>Whether the peer's own message created it, and the application has not added or called it.</summary>
-    public bool IsUnsolicited { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+    public bool IsUnsolicited { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     /// <summary>Whether the peer got settings in code, which a reload leaves alone. Needs the table's lock.</summary>
     public bool HasOwnSettings { get; set; }
@@ -90,7 +90,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     public RemoteQuarantine Quarantine { get => _quarantine; set => _quarantine = value; }
 
     /// <summary>The node that last opened a session under the peer's name. Null if none has.</summary>
-    public PeerOrigin? Origin { get => _origin; set => _origin = value; }
+    public PeerOrigin? Origin => _origin;
 
     /// <summary>
     /// The peer under whose name the application has added this client. It takes over the replies to the client. A
@@ -143,8 +143,22 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     public IActorRef KeepReference(IActorRef reference) =>
         Interlocked.CompareExchange(ref _reference, reference, null) ?? reference;
 
-    /// <summary>Records that the application calls the peer, or reports the outcome of its own call.</summary>
-    public void OnCalled()
+    /// <summary>Records how the peer came to be added. Call this before other threads can see the peer.</summary>
+    public void OnAdded(bool isSelf, bool hadAddress, bool isUnsolicited) =>
+        (IsSelf, HadAddress, IsUnsolicited) = (isSelf, hadAddress, isUnsolicited);
+
+    /// <summary>Records that a node opens a session under the peer's name, and so gets its own replies again.</summary>
+    public void OnHello(PeerOrigin origin)
+    {
+        _origin = origin;
+        _successor = null;
+    }
+
+    /// <summary>Records the sender of a session that goes on without a hello, after the peer was removed.</summary>
+    public void OnSessionContinued(Address? address) => _origin ??= new(address, IsUnnamed: false, KeepAlive: default);
+
+    /// <summary>Records that the application adds or calls the peer, or reports the outcome of its own call.</summary>
+    public void OnSolicited()
     {
         if (IsUnsolicited) // A write at every call would make the callers contend for this field.
             IsUnsolicited = false;
