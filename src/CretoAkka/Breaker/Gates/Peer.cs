@@ -43,12 +43,6 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// <summary>Whether the peer's own message created it, and the application has not added or called it.</summary>
     public bool IsUnsolicited { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
-    /// <summary>Whether the peer got settings in code, which a reload leaves alone. Needs the table's lock.</summary>
-    public bool HasOwnSettings { get; set; }
-
-    /// <summary>Whether the peer was added before the settings listed it. Needs the table's lock.</summary>
-    public bool WasAddedInCode { get; set; }
-
     /// <summary>The settings of the peer. Only its gate changes them.</summary>
     public PeerSettings Settings { get => _settings; set => _settings = value; }
 
