@@ -20,12 +20,13 @@ internal readonly struct RecoveryRules(Peer peer, IsolationLease lease, TimeSpan
     private bool SaysNo => peer.HealthCheck is { SaysNo: true };
 
     // Whether pings or health checks will notice that the peer is back.
-    private bool IsWatched => peer.IsPinged || peer.HealthCheck is { IsWorking: true };
+    private bool IsWatched(Circuit circuit) =>
+        (ProbeChoice.For(peer, circuit) & (ProbeKinds.Ping | ProbeKinds.HealthCheck)) != ProbeKinds.None;
 
     /// <summary>Returns whether only calls can close a circuit, and its peer wants them.</summary>
     public bool NeedsCalls(Circuit circuit) =>
         circuit is { State: not CircuitState.Closed, Mode: CircuitMode.Automatic }
-        && (circuit.OpenedBy == OutcomeSource.Calls || !IsWatched)
+        && ProbeChoice.For(peer, circuit).HasFlag(ProbeKinds.Call)
         && !IsDraining;
 
     /// <summary>Returns whether a call may probe an open circuit because the quorum needs the peer.</summary>
@@ -36,7 +37,8 @@ internal readonly struct RecoveryRules(Peer peer, IsolationLease lease, TimeSpan
 
     /// <summary>Returns when a call may probe early, because nothing else would notice that the peer is back.</summary>
     public TimeSpan? EarlyProbeAt(Circuit circuit) =>
-        circuit.EarlyProbeAt(Interval, peer.Settings.Circuit) is { } at && peer.Settings.EarlyProbes && !IsWatched
+        circuit.EarlyProbeAt(Interval, peer.Settings.Circuit) is { } at && peer.Settings.EarlyProbes
+        && !IsWatched(circuit)
             ? Times.Earliest(at, circuit.Deadline)
             : null;
 
