@@ -4,7 +4,9 @@ using CretoAkka.Pbft.Transfer;
 namespace CretoAkka.Pbft.Replication;
 
 /// <summary>Answers the peers that fetch committed slots, parts of the state, batches or VIEW-CHANGEs.</summary>
-internal sealed class FetchServer(Replica replica, Outbox outbox)
+internal sealed class FetchServer(
+    ReplicaContext replica, SlotLog log, Checkpointing checkpoints, Reproposals reproposals, ViewChanger views,
+    Outbox outbox)
 {
     public void OnFetchByDigest(SignedMessage signed, FetchByDigest fetch, int sender)
     {
@@ -27,19 +29,19 @@ internal sealed class FetchServer(Replica replica, Outbox outbox)
         }
 
         // The requested state may have been discarded. Point the requester to our latest stable checkpoint.
-        if (!found && replica.StableCheckpoint > 0)
-            outbox.SendTo(fetch.Sender, outbox.Sign(new Stable(replica.Id, 0, replica.Checkpoints.Proof)));
+        if (!found && log.Stable > 0)
+            outbox.SendTo(fetch.Sender, outbox.Sign(new Stable(replica.Id, 0, checkpoints.Proof)));
     }
 
     private IEnumerable<SignedMessage> Find(Digest digest, bool takesHalves)
     {
-        if (replica.Checkpoints.FindPart(digest) is { } part)
+        if (checkpoints.FindPart(digest) is { } part)
             return takesHalves && part.Length > MessageLimits.Bulk
                 ? Halve(digest, part)
                 : [outbox.Sign(new StateChunk(replica.Id, part))];
-        if (replica.Reproposals.FindBatch(digest) is { } batch)
+        if (reproposals.FindBatch(digest) is { } batch)
             return [outbox.Sign(new FetchedBatch(replica.Id, batch))];
-        return replica.Views.FindViewChange(digest) is { } change ? [change] : [];
+        return views.FindViewChange(digest) is { } change ? [change] : [];
     }
 
     private IEnumerable<SignedMessage> Halve(Digest digest, Bytes part)
@@ -60,18 +62,18 @@ internal sealed class FetchServer(Replica replica, Outbox outbox)
     private void Answer(Fetch fetch)
     {
         // Offer the checkpoint instead if the certificates were discarded, or if the state is a single part.
-        if (fetch.First <= replica.StableCheckpoint
-            && (replica.Checkpoints.IsStateSmall || replica.Log.Past(fetch.First) is null))
+        if (fetch.First <= log.Stable
+            && (checkpoints.IsStateSmall || log.Past(fetch.First) is null))
         {
-            if (replica.StableCheckpoint > 0)
-                outbox.SendTo(fetch.Sender, outbox.Sign(new Stable(replica.Id, 0, replica.Checkpoints.Proof)));
+            if (log.Stable > 0)
+                outbox.SendTo(fetch.Sender, outbox.Sign(new Stable(replica.Id, 0, checkpoints.Proof)));
             return;
         }
 
         var budget = new AnswerBudget(replica.Settings);
         for (var sequence = fetch.First; sequence <= fetch.Last; sequence++)
         {
-            if ((replica.Log.Logged(sequence) ?? replica.Log.Past(sequence)) is not { } slot)
+            if ((log.Logged(sequence) ?? log.Past(sequence)) is not { } slot)
                 return;
             var answer = outbox.Sign(new Committed(replica.Id, slot));
             if (!budget.TryTake(answer))

@@ -30,6 +30,7 @@ namespace CretoAkka.Pbft.Replication;
 public sealed class Replica
 {
     private readonly Outbox _outbox;
+    private readonly FetchServer _server;
 
     /// <summary>A replica that has executed nothing.</summary>
     /// <param name="group">The replica group.</param>
@@ -54,13 +55,14 @@ public sealed class Replica
         Requests = new(this, _outbox);
         Execution = new(this, _outbox, store);
         Checkpoints = new(this, _outbox);
-        Server = new(this, _outbox);
-        Fetcher = new(this, _outbox);
         Retransmission = new(this, _outbox);
         Monitor = new(this);
         Views = new(this, _outbox);
-        Reproposals = new(this, _outbox);
         Recovery = new(this, _outbox);
+        var context = new ReplicaContext(Id, Self, group, settings, verifier);
+        Fetcher = new(context, Log, Execution, _outbox);
+        Reproposals = new(context, Log, Views, (slot, batch) => AcceptAsBackup(slot, batch, null), _outbox);
+        _server = new(context, Log, Checkpoints, Reproposals, Views, _outbox);
         if (settings.Mode == ReplicaMode.Recovering)
             Recovery.BeginRecovery(target: null);
     }
@@ -135,11 +137,10 @@ public sealed class Replica
     internal Watermarks Marks { get; }
     internal SlotLog Log { get; }
 
-    // The jobs around the three phases. The parts reach each other through the replica.
+    // The jobs around the three phases. Parts that call each other in both directions do so through the replica.
     internal ClientRequests Requests { get; }
     internal Execution Execution { get; }
     internal Checkpointing Checkpoints { get; }
-    internal FetchServer Server { get; }
     internal SlotFetcher Fetcher { get; }
     internal Retransmission Retransmission { get; }
     internal PrimaryMonitor Monitor { get; }
@@ -245,7 +246,7 @@ public sealed class Replica
                 Retransmission.OnStatus(signed, status, sender);
                 break;
             case Fetch fetch:
-                Server.OnFetch(signed, fetch, sender);
+                _server.OnFetch(signed, fetch, sender);
                 break;
             case Committed committed:
                 Fetcher.OnCommitted(signed, committed.Slot);
@@ -276,7 +277,7 @@ public sealed class Replica
                 Views.OnNewView(signed, newView, sender);
                 break;
             case FetchByDigest fetch:
-                Server.OnFetchByDigest(signed, fetch, sender);
+                _server.OnFetchByDigest(signed, fetch, sender);
                 break;
             case FetchedBatch batch:
                 Reproposals.OnFetchedBatch(signed, batch);
@@ -338,7 +339,7 @@ public sealed class Replica
             Requests.Know(request, (Request)request.Message);
     }
 
-    internal void AcceptAsBackup(Slot slot, Batch batch, SignedMessage? signed)
+    private void AcceptAsBackup(Slot slot, Batch batch, SignedMessage? signed)
     {
         Accept(slot, batch, signed);
         VotePrepare(slot);

@@ -7,7 +7,8 @@ namespace CretoAkka.Pbft.Replication;
 /// The batches that a new view must propose again. Every replica computes them from the VIEW-CHANGEs, and fetches the
 /// batches that it lacks.
 /// </summary>
-internal sealed class Reproposals(Replica replica, Outbox outbox)
+internal sealed class Reproposals(
+    ReplicaContext replica, SlotLog log, ViewChanger views, Action<Slot, Batch> acceptAsBackup, Outbox outbox)
 {
     private Dictionary<Digest, Batch> _batches = [];
     private int _batchSource;
@@ -30,14 +31,14 @@ internal sealed class Reproposals(Replica replica, Outbox outbox)
     // Accepts the batches assigned by the NEW-VIEW that are within our watermarks, and fetches any that are missing.
     public void FillPlanned()
     {
-        if (!replica.InView)
+        if (!views.InView)
             return;
-        var last = Math.Min(Plan.Last, replica.Log.Last);
-        for (var sequence = Math.Max(Plan.Stable.Sequence, replica.StableCheckpoint) + 1; sequence <= last; sequence++)
+        var last = Math.Min(Plan.Last, log.Last);
+        for (var sequence = Math.Max(Plan.Stable.Sequence, log.Stable) + 1; sequence <= last; sequence++)
         {
-            var slot = replica.Log.Open(sequence);
+            var slot = log.Open(sequence);
             if (slot.Batch is null && Plan.For(sequence) is { } digest && Known(digest) is { } batch)
-                replica.AcceptAsBackup(slot, batch, null);
+                acceptAsBackup(slot, batch);
         }
 
         FetchBatches();
@@ -46,13 +47,13 @@ internal sealed class Reproposals(Replica replica, Outbox outbox)
     public Batch? FindBatch(Digest digest) =>
         digest == Batch.Null.Digest
             ? Batch.Null
-            : replica.Log.InOrder.Select(slot => slot.Find(digest)).FirstOrDefault(batch => batch is not null);
+            : log.InOrder.Select(slot => slot.Find(digest)).FirstOrDefault(batch => batch is not null);
 
     private Batch? Known(Digest digest) => _batches.GetValueOrDefault(digest) ?? FindBatch(digest);
 
     // The NEW-VIEW assigns no batches above the plan's last sequence number.
-    private ValueList<Digest> MissingBatches() => replica.InView && Plan.Last > replica.StableCheckpoint
-        ? [.. replica.Log.InOrder.Where(slot => slot is { Batch: null, Fixed: not null, IsDecided: false })
+    private ValueList<Digest> MissingBatches() => views.InView && Plan.Last > log.Stable
+        ? [.. log.InOrder.Where(slot => slot is { Batch: null, Fixed: not null, IsDecided: false })
             .Select(slot => slot.Fixed!.Value).Distinct().Take(MessageLimits.Digests)]
         : [];
 
@@ -81,7 +82,7 @@ internal sealed class Reproposals(Replica replica, Outbox outbox)
             return;
         }
 
-        foreach (var slot in replica.Log.InOrder.Where(slot => slot.Batch is null && slot.Fixed == digest).ToList())
-            replica.AcceptAsBackup(slot, message.Batch, null);
+        foreach (var slot in log.InOrder.Where(slot => slot.Batch is null && slot.Fixed == digest).ToList())
+            acceptAsBackup(slot, message.Batch);
     }
 }

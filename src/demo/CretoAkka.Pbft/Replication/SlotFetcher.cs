@@ -4,7 +4,7 @@ using CretoAkka.Pbft.Messages;
 namespace CretoAkka.Pbft.Replication;
 
 /// <summary>Lets a lagging replica catch up: fetches committed slots, and verifies their commit certificates.</summary>
-internal sealed class SlotFetcher(Replica replica, Outbox outbox)
+internal sealed class SlotFetcher(ReplicaContext replica, SlotLog log, Execution execution, Outbox outbox)
 {
     private readonly CatchUp _catchUp =
         new(replica.Group.Size, replica.Settings.FetchBatch, replica.Settings.MaxAnswerBytes);
@@ -19,17 +19,17 @@ internal sealed class SlotFetcher(Replica replica, Outbox outbox)
 
     public void RepeatFetch()
     {
-        _catchUp.Tick(replica.Executed);
+        _catchUp.Tick(log.Executed);
         FetchIfBehind();
     }
 
     public void OnCommitted(SignedMessage signed, CommittedSlot slot)
     {
-        if (slot.Sequence <= replica.Executed)
+        if (slot.Sequence <= log.Executed)
             outbox.Reject(signed, RejectReason.BelowWindow);
-        else if (slot.Sequence > replica.Log.Last || !_catchUp.Awaits(slot.Sequence))
+        else if (slot.Sequence > log.Last || !_catchUp.Awaits(slot.Sequence))
             outbox.Reject(signed, RejectReason.Unrequested);
-        else if (replica.Log.Find(slot.Sequence)?.Certificate is not null)
+        else if (log.Find(slot.Sequence)?.Certificate is not null)
             outbox.Reject(signed, RejectReason.Duplicate);
         else if (!signed.IsValid(replica.Verifier))
             outbox.Reject(signed, RejectReason.BadSignature);
@@ -44,14 +44,14 @@ internal sealed class SlotFetcher(Replica replica, Outbox outbox)
 
     private void Adopt(CommittedSlot slot)
     {
-        replica.Log.Open(slot.Sequence).Adopt(slot);
-        replica.Execution.ExecuteReady();
+        log.Open(slot.Sequence).Adopt(slot);
+        execution.ExecuteReady();
         FetchIfBehind();
     }
 
     public void FetchIfBehind()
     {
-        if (_catchUp.Next(replica.Executed, replica.Log.Last) is var (source, first, last))
+        if (_catchUp.Next(log.Executed, log.Last) is var (source, first, last))
             outbox.SendTo(replica.Group.Replicas[source], outbox.Sign(new Fetch(replica.Id, first, last)));
     }
 }
