@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Event;
 using CretoAkka.Core;
@@ -175,6 +176,7 @@ internal sealed class PeerChannel
     }
 
     /// <summary>Handles a message that the actor received. Call <see cref="Advance"/> afterwards.</summary>
+    [SuppressMessage("Design", "MA0051", Justification = "A plain dispatch reads best as one switch.")]
     public void Handle(object message, IActorRef sender)
     {
         var now = _gate.Now;
@@ -219,8 +221,30 @@ internal sealed class PeerChannel
                 _shutdown ??= new(_gate, _node.Settings.Session.KeepAlive);
                 _shutdown.Begin(flush, Queue.Messages.Ledger, sender, _owner.Context);
                 break;
-            default:
-                OnHint(message, now);
+
+            // Indirect news changes when the peer is pinged or probed, and is no outcome itself. A lost connection
+            // becomes a failure later, in ConnectionWatch, unless it is replaced in time.
+            case MemberReports.MembersAgree report:
+                _session?.OnMembersAgree(report, now);
+                break;
+            case AssociationChanged association:
+                _session?.OnAssociation(association.IsConnected, now);
+                break;
+            case SuccessorWaits:
+                _hasSuccessor = true;
+                _session?.Hint(PeerHint.MayBeBack, now); // The client's process has just answered the successor.
+                break;
+            case ClientDone:
+                _session?.OnClientDone(now);
+                break;
+            case TripsForgotten:
+                _session?.ForgetTrips();
+                break;
+            case Hinted { Hint: PeerHint.MayBeBack } when Plain is not null:
+                _gate.MayBeBack();
+                break;
+            case Hinted hinted:
+                _session?.Hint(hinted.Hint, now);
                 break;
         }
     }
@@ -387,37 +411,6 @@ internal sealed class PeerChannel
         _targets = new((ExtendedActorSystem)_owner.Context.System);
         var dispatcher = new TargetDispatcher(_gate, _node, _targets, _anomalies);
         return new(_gate.Peer, _node, _policy, dispatcher, _anomalies);
-    }
-
-    // Handles indirect news about the peer. These events change when the peer is pinged or probed, and are not outcomes
-    // themselves. A lost connection becomes a failure later, in ConnectionWatch, unless it is replaced in time.
-    private void OnHint(object message, TimeSpan now)
-    {
-        switch (message)
-        {
-            case MemberReports.MembersAgree report:
-                _session?.OnMembersAgree(report, now);
-                break;
-            case AssociationChanged association:
-                _session?.OnAssociation(association.IsConnected, now);
-                break;
-            case SuccessorWaits:
-                _hasSuccessor = true;
-                _session?.Hint(PeerHint.MayBeBack, now); // The client's process has just answered the successor.
-                break;
-            case ClientDone:
-                _session?.OnClientDone(now);
-                break;
-            case TripsForgotten:
-                _session?.ForgetTrips();
-                break;
-            case Hinted { Hint: PeerHint.MayBeBack } when Plain is not null:
-                _gate.MayBeBack();
-                break;
-            case Hinted hinted:
-                _session?.Hint(hinted.Hint, now);
-                break;
-        }
     }
 
     // Ends a client's session as soon as its last reply has ended, and lets the successor begin. The successor needs no

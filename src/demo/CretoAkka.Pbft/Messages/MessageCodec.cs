@@ -52,11 +52,6 @@ internal static class MessageCodec
         MessageKind.Status => Status.Read(sender, ref reader),
         MessageKind.Fetch => Fetch.Read(sender, ref reader),
         MessageKind.Committed => Committed.Read(sender, ref reader),
-        _ => ReadFurther(kind, sender, ref reader),
-    };
-
-    private static ProtocolMessage? ReadFurther(MessageKind kind, string sender, ref ByteReader reader) => kind switch
-    {
         MessageKind.Checkpoint => Checkpoint.Read(sender, ref reader),
         MessageKind.ViewChange => ViewChange.Read(sender, ref reader),
         MessageKind.NewView => NewView.Read(sender, ref reader),

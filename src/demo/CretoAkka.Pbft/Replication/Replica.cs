@@ -260,16 +260,6 @@ public sealed class Replica
             case Recover recover:
                 Recovery.OnRecover(signed, recover, sender);
                 break;
-            default:
-                OnViewOrContent(signed, sender);
-                break;
-        }
-    }
-
-    private void OnViewOrContent(SignedMessage signed, int sender)
-    {
-        switch (signed.Message)
-        {
             case ViewChange change:
                 Views.OnViewChange(signed, change, sender);
                 break;

@@ -56,11 +56,6 @@ public sealed class SendingLabels
         {
             Urgency = Urgency.Critical, Key = Key(stable.Kind, stable.Nonce), Version = stable.Proof.Sequence,
         },
-        _ => OfQuestionOrAnswer(message),
-    };
-
-    private SendingLabel OfQuestionOrAnswer(ProtocolMessage message) => message switch
-    {
         Status or Recover => new() { Key = $"{message.Kind}", Version = ++_told },
         Fetch fetch => new() { Key = Key(fetch.Kind, fetch.First), Version = ++_told },
         // Any replica that has the content can answer, because the digest verifies it.

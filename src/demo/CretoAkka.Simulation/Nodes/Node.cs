@@ -333,16 +333,6 @@ internal sealed class Node : Process, ILinkHost, IEndpoint
             case ReplicaOutput.Rejected { Authenticated: true, Verdict: Verdict.Reject, Signer: { } liar } lie:
                 Charge(liar, lie);
                 break;
-            default:
-                Note(output);
-                break;
-        }
-    }
-
-    private void Note(ReplicaOutput output)
-    {
-        switch (output)
-        {
             case ReplicaOutput.BatchExecuted m:
                 _world.Log.Record(Index, -1, m.Sequence, m.Requests);
                 if (IsCorrect)
