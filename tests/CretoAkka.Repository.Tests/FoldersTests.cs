@@ -32,6 +32,10 @@ public sealed class FoldersTests
         "Calls", "",
     ];
 
+    // The released CretoConfiguration.CreateNode starts the circuits, which in turn read the configuration.
+    private static readonly (string, string) KnownCycle =
+        ("CretoAkka.Configuration.ListedNode", "CretoAkka.PeerCircuitsProvider");
+
     // A type's layer comes from its file's path, because Names and Contracts keep their released namespaces.
     [Fact]
     public void A_folder_of_the_library_needs_only_those_below_it()
@@ -49,6 +53,7 @@ public sealed class FoldersTests
 
         Assert.Equal(Layers.ToHashSet(), folders.Values.ToHashSet());
         Assert.Contains(("CretoAkka.Circuits.CircuitActor", "CretoAkka.Gates.CircuitGate"), uses);
+        Assert.True(uses.Remove(KnownCycle), "The cycle is gone, so delete its exception.");
         Expect.None(
             from use in uses
             where Array.IndexOf(Layers, folders[use.User]) < Array.IndexOf(Layers, folders[use.Used])

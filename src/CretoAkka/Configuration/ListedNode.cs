@@ -11,9 +11,6 @@ internal static class ListedNode
     private const string Peers = "creto.circuit-breaker.peers";
     private const string Tcp = "akka.remote.dot-netty.tcp";
 
-    // The circuits depend on the configuration, so the configuration starts them by name, as akka.extensions does.
-    private const string Extension = "CretoAkka.PeerCircuitsProvider, CretoAkka";
-
     /// <inheritdoc cref="CretoConfiguration.CreateNode"/>
     public static ActorSystem Create(CretoConfiguration shared, string name, Setup[] setups)
     {
@@ -34,7 +31,7 @@ internal static class ListedNode
                 throw Refusal(
                     $"{Peers}.{name}.address", $"{listed}",
                     $"{actual}, the address that the section akka gives this node. Correct one of the two");
-            system.RegisterExtension((IExtensionId)Activator.CreateInstance(Type.GetType(Extension)!)!);
+            system.RegisterExtension(new PeerCircuitsProvider());
             return system;
         }
         catch
