@@ -62,7 +62,9 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
                 return gate;
             _entries.RemoveFirst();
             _entries.AddLast(node); // Rotate the list, so that the next search starts with other peers.
-            if (mayBeIdle && mayLeave && (idle is null || Rank(gate).CompareTo(Rank(idle)) < 0))
+            if (!mayBeIdle || !mayLeave)
+                continue;
+            if (idle is null || Rank(gate).CompareTo(Rank(idle)) < 0)
                 idle = gate;
         }
         return idle;

@@ -49,9 +49,9 @@ internal sealed class InboundNames(PeerTable peers, NodeContext node)
         if (name != address.System || holder?.Origin?.Address == address)
             return name;
         var own = ByAddress(address, name);
-        return isOwnName || peers.Find(own) is not null || (holder is not null && IsTaken(holder, address, message))
-            ? own
-            : name;
+        if (isOwnName || peers.Find(own) is not null)
+            return own;
+        return holder is not null && IsTaken(holder, address, message) ? own : name;
     }
 
     // Returns whether a name belongs to another node than the sender, and the sender may well have the same. The first

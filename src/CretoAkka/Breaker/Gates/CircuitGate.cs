@@ -313,9 +313,11 @@ internal sealed class CircuitGate : ICircuitView
         lock (_lock)
         {
             var now = AdvanceTimeLocked();
-            return _recovery.NeedsCalls(_circuit) && (_circuit.State == CircuitState.Open
-                ? _recovery.IsLastResort(_circuit, now) || _recovery.EarlyProbeAt(_circuit) <= now
-                : _circuit.ProbesInFlight < _policy.HalfOpenMaxCalls && _probes?.Allows(_circuit, now) is not false);
+            if (!_recovery.NeedsCalls(_circuit))
+                return false;
+            if (_circuit.State == CircuitState.Open)
+                return _recovery.IsLastResort(_circuit, now) || _recovery.EarlyProbeAt(_circuit) <= now;
+            return _circuit.ProbesInFlight < _policy.HalfOpenMaxCalls && _probes?.Allows(_circuit, now) is not false;
         }
     }
 
@@ -431,8 +433,9 @@ internal sealed class CircuitGate : ICircuitView
     private CompletionReply JudgeLocked(OutcomeReport report, TimeSpan now)
     {
         var isClosed = _circuit.AdmitsFreely && (report.Permit ?? _circuit.Generation) == _circuit.Generation;
-        var isProbe = _circuit.State == CircuitState.HalfOpen;
-        if (report.IsSlow && (isProbe || (isClosed && _windows.TripsBySlowCall(_circuit.Mode, now))))
+        var isSlowProbe = report.IsSlow && _circuit.State == CircuitState.HalfOpen;
+        var isSlowOnceTooOften = report.IsSlow && isClosed && _windows.TripsBySlowCall(_circuit.Mode, now);
+        if (isSlowProbe || isSlowOnceTooOften)
             report = report with { Outcome = Outcome.Failure, Cause = FailureCause.Slow };
         if (isClosed && report.Outcome == Outcome.Failure)
             return FailClosedLocked(report, now);
@@ -454,8 +457,8 @@ internal sealed class CircuitGate : ICircuitView
             return CompletionReply.Stale;
         if (check.Outcome == Outcome.Success)
             AnswerLocked(now);
-        var isProbe = check.Outcome == Outcome.Success
-            || (check.Outcome == Outcome.Failure && _recovery.IsDraining && _circuit.ProbesInFlight == 0);
+        var stillDrains = check.Outcome == Outcome.Failure && _recovery.IsDraining && _circuit.ProbesInFlight == 0;
+        var isProbe = check.Outcome == Outcome.Success || stillDrains;
         return isProbe && _circuit.State == CircuitState.HalfOpen ? JudgeLocked(check, now) : CompletionReply.Recorded;
     }
 

@@ -150,8 +150,8 @@ internal sealed class PeerChannel
     /// <summary>Queues a message that this node relays for another peer, if there is a session with room.</summary>
     public bool TryRelay(RelayedMessage message)
     {
-        if (!_gate.Peer.HasSession || Sender is null || !Queue.HasRoomToRelay
-            || _gate.Circuit.Mode == CircuitMode.Quarantined)
+        var hasSession = _gate.Peer.HasSession && Sender is not null;
+        if (!hasSession || !Queue.HasRoomToRelay || _gate.Circuit.Mode == CircuitMode.Quarantined)
             return false;
         Send(new(_gate.Peer.Id, message), RelayedTraits, receiptTo: null);
         return true;

@@ -108,13 +108,14 @@ internal sealed class WaitingSenders(
 
     private bool TryAdmit(Queue<Waiter> waiters, TimeSpan now, [NotNullWhen(true)] out Send? message)
     {
-        while (waiters.TryPeek(out var first)
-            && (first.Message.Request!.IsOver || waiters == _unmeasured || HasRoom(first)))
+        bool EndsItsWait(Waiter waiter) => waiter.Message.Request!.IsOver || waiters == _unmeasured || HasRoom(waiter);
+
+        while (waiters.TryPeek(out var first) && EndsItsWait(first))
         {
             waiters.Dequeue();
             if (AgedOut(first.Message.Traits!) != first.AgedOut)
-                first.Message.Request.Fail(new TimeoutException(DropReporter.RoomByExpiry(view.Peer.Id)));
-            if (!first.Message.Request.TryClaim())
+                first.Message.Request!.Fail(new TimeoutException(DropReporter.RoomByExpiry(view.Peer.Id)));
+            if (!first.Message.Request!.TryClaim())
                 continue;
             message = first.Message.Traits is { Expiry: { } expiry } traits
                 ? first.Message with { Traits = traits with { Expiry = expiry - (now - first.Since) } }

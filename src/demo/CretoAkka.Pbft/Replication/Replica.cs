@@ -137,7 +137,7 @@ public sealed class Replica
     internal Watermarks Marks { get; }
     internal SlotLog Log { get; }
 
-    // The jobs around the three phases. Parts that call each other in both directions do so through the replica.
+    // The jobs around the three phases. Parts with many neighbours reach them through the replica.
     internal ClientRequests Requests { get; }
     internal Execution Execution { get; }
     internal Checkpointing Checkpoints { get; }
@@ -340,7 +340,8 @@ public sealed class Replica
 
     internal void VotePrepare(Slot slot)
     {
-        if (Mode == ReplicaMode.Voting && !IsPrimary && slot.Batch is { } batch && slot.Prepares.Of(Self) is null)
+        var isVotingBackup = Mode == ReplicaMode.Voting && !IsPrimary;
+        if (isVotingBackup && slot.Batch is { } batch && slot.Prepares.Of(Self) is null)
             Cast(slot.Prepares, new Prepare(Id, View, slot.Sequence, batch.Digest));
     }
 

@@ -134,8 +134,7 @@ internal sealed class InboundAuthenticator(
     // Only a frame with something new resumes a displaced session. Otherwise replays would disturb the active one.
     private bool TryResume(SessionRecord session, AuthenticatedFrame verified)
     {
-        if (session.Inbox is not { } inbox || Mac.Frame(verified) is not { } frame
-            || (frame.Marker <= inbox.HighestMarker && !inbox.Awaits(frame)))
+        if (session.Inbox is not { } inbox || Mac.Frame(verified) is not { } frame || IsReplayed(frame, inbox))
         {
             anomalies.Increment(SessionAnomaly.WrongNonce);
             return false;
@@ -143,4 +142,7 @@ internal sealed class InboundAuthenticator(
         sessions.Activate(session);
         return true;
     }
+
+    private static bool IsReplayed(Frame frame, Inbox inbox) =>
+        frame.Marker <= inbox.HighestMarker && !inbox.Awaits(frame);
 }
