@@ -1,3 +1,5 @@
+using CretoAkka.Delivery.Tests.Support;
+
 namespace CretoAkka.Delivery.Tests.Raft;
 
 /// <summary>Compares a Raft with circuits to the same Raft with bare Tells, while its members change.</summary>

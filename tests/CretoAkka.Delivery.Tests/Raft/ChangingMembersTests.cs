@@ -1,6 +1,7 @@
 using Akka.Actor;
 using CretoAkka.Authentication;
 using CretoAkka.Core.Queues;
+using CretoAkka.Delivery.Tests.Support;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Delivery.Tests.Raft;

@@ -1,3 +1,5 @@
+using CretoAkka.Delivery.Tests.RandomFaults;
+
 namespace CretoAkka.Delivery.Tests.Twins;
 
 /// <summary>A program for three nodes. Each round starts when all messages of the previous round are handled.</summary>

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using Akka.Actor;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Delivery.Tests.RandomFaults;
 
 namespace CretoAkka.Delivery.Tests.Twins;
 

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using CretoAkka.Delivery.Tests.RandomFaults;
 
 namespace CretoAkka.Delivery.Tests.Twins;
 

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
 using CretoAkka.Configuration;
+using CretoAkka.Delivery.Tests.RandomFaults;
 
 namespace CretoAkka.Delivery.Tests.Twins;
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using CretoAkka.Configuration;
+using CretoAkka.Delivery.Tests.RandomFaults;
 
 namespace CretoAkka.Delivery.Tests.Twins;
 

@@ -1,3 +1,5 @@
+using CretoAkka.Delivery.Tests.RandomFaults;
+
 namespace CretoAkka.Delivery.Tests.Twins;
 
 /// <summary>Draws programs whose deliveries and results over plain Akka.Remote do not depend on timing.</summary>

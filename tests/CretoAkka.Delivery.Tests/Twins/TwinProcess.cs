@@ -1,5 +1,7 @@
 using System.Globalization;
 using CretoAkka.Configuration;
+using CretoAkka.Delivery.Tests.RandomFaults;
+using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.Twins;
 

@@ -1,3 +1,5 @@
+using CretoAkka.Delivery.Tests.RandomFaults;
+using CretoAkka.Delivery.Tests.Support;
 using Xunit.Abstractions;
 
 namespace CretoAkka.Delivery.Tests.Twins;
