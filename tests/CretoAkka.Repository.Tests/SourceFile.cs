@@ -30,7 +30,8 @@ internal sealed class SourceFile(string path, string text)
     private string[] Folders => Path.Split('/')[1..^1] switch
     {
         ["demo" or "samples", .. var rest] => rest,
-        ["CretoAkka", "Actors" or "Link" or "Breaker", .. var rest] => ["CretoAkka", .. rest],
+        [("CretoAkka" or "CretoAkka.Tests") and var project, "Actors" or "Link" or "Breaker", .. var rest] =>
+            [project, .. rest],
         ["CretoAkka.Optional.Tests" or "CretoAkka.Demo.Tests", var package, .. var rest] =>
             [$"CretoAkka.{package}.Tests", .. rest],
         var all => all,

@@ -57,7 +57,7 @@ public sealed class ListedSerializerTests() : CodecTest($$"""
     [InlineData(CretoSerializer.Number, false)]
     public void Listing_admits_no_serializer_of_akka_or_of_this_library(int number, bool isAdmitted)
     {
-        Assert.NotNull(AkkaInternals.SerializerTables.ReaderOf(Node.Serialization, number));
+        Assert.NotNull(CretoAkka.AkkaInternals.SerializerTables.ReaderOf(Node.Serialization, number));
         Assert.Equal(isAdmitted, new AdmittedSerializers(Node).TryAdmit(number, "", out _, out _));
     }
 
