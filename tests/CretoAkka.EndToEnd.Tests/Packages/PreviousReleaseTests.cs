@@ -31,6 +31,9 @@ public sealed class PreviousReleaseTests(PackageFeed feed)
     public Task A_binary_of_1_4_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("f17b65f0");
 
     [HistoryFact]
+    public Task A_binary_of_1_5_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("1ec22cd4");
+
+    [HistoryFact]
     public async Task A_raft_whose_other_follower_runs_1_1_0_elects_by_its_timer_and_logs_no_error()
     {
         var sources = WorkingCopy.FilesIn("src/samples/ActorRaft", ".cs").ToArray();
