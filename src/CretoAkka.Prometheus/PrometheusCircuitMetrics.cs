@@ -135,8 +135,6 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
     {
         lock (_lock)
         {
-            if (!_isEnabled)
-                return;
             _node?.Remove();
             _node = new NodeSeries([.. NodeCatalogue.All.Select((_, line) => _families.Node.Series(line))], facts);
         }
