@@ -72,7 +72,7 @@ internal sealed class CallCases(MeasuredNode node)
         return new(
             "call/limited-polly", "the same, with a limit on concurrent calls",
             Workload.Sync("PeerCircuits.ExecuteAsync", times => Ours(peer, times)),
-            Workload.Sync("Polly limiter + breaker + timeout", times => PollyCalls(polly, times)), 0.25)
+            Workload.Sync("Polly limiter + breaker + timeout", times => PollyCalls(polly, times)), 0.22)
         {
             Bound = Comparison.Cheaper,
             BytesBound = Operations.TokenBytes,
