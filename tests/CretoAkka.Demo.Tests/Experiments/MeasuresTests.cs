@@ -67,6 +67,14 @@ public sealed class MeasuresTests
     }
 
     [Fact]
+    public void A_fast_link_does_not_hide_a_slow_one()
+    {
+        Arrival fast = new(0, 0, TimeSpan.Zero, Seconds(0.001)), slow = fast with { At = Seconds(0.05) };
+
+        Assert.Equal(slow.Latency, LinkQuality.Of([[fast], [slow]], [new Span(Seconds(0), Seconds(1))]).P99);
+    }
+
+    [Fact]
     public void A_link_that_carried_nothing_has_no_goodput() =>
         Assert.Equal(default, LinkQuality.Of([[]], [Fault]));
 

@@ -2,7 +2,7 @@ namespace CretoAkka.Experiments.Measures;
 
 /// <summary>The goodput and latency of a healthy link over a period.</summary>
 /// <param name="Goodput">Messages handled per second.</param>
-/// <param name="P99">The median of the per-second p99 latencies.</param>
+/// <param name="P99">The median of the per-second p99 latencies. Of several links, the slowest counts.</param>
 /// <remarks>The median keeps a single stall of a shared machine from being attributed to the sending method.</remarks>
 internal readonly record struct LinkQuality(double Goodput, TimeSpan P99)
 {
@@ -11,13 +11,13 @@ internal readonly record struct LinkQuality(double Goodput, TimeSpan P99)
     {
         var seconds = spans.SelectMany(span => span.Seconds()).ToList();
         var slices = links
-            .SelectMany(link => seconds.Select(second => link.Where(a => second.Holds(a.Stamp)).ToList()))
+            .Select(link => seconds.ConvertAll(second => link.Where(a => second.Holds(a.Stamp)).ToList()))
             .ToList();
-        return slices.Count == 0
+        return slices.Count == 0 || seconds.Count == 0
             ? default
             : new LinkQuality(
-                slices.Average(slice => slice.Count),
-                Quantiles.Median(slices.Select(P99Of).OfType<TimeSpan>()) ?? default);
+                slices.SelectMany(link => link).Average(slice => slice.Count),
+                slices.Max(link => Quantiles.Median(link.Select(P99Of).OfType<TimeSpan>())) ?? default);
     }
 
     private static TimeSpan? P99Of(List<Arrival> slice) => Quantiles.P99(slice.Select(arrival => arrival.Latency));

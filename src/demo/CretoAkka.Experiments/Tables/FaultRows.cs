@@ -94,5 +94,5 @@ internal static class TableNotes
 
     public const string Healthy =
         "Healthy links: the peers without a fault. Each fault is compared with just before and after.\n"
-        + "p99: the median of the values of each second; its multiple is the median over the faults.";
+        + "p99: the slower link's median second; its multiple is the median over the faults.";
 }
