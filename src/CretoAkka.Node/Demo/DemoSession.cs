@@ -50,7 +50,8 @@ internal sealed class DemoSession
         CancellationToken cancellation)
     {
         using var log = RunLog.Open(
-            visible: _view is PlainView, faulty: _options.Tour == TourKind.None ? null : Cluster.Victim);
+            visible: _view is PlainView, faulty: _options.Tour == TourKind.None ? null : Cluster.Victim,
+            stopsAllNodes: true);
         foreach (var line in Banner.Lines(ports, _creto, _settings, _options, _page.Token))
             await _talk.WriteLineAsync(line);
         RunSummary summary;

@@ -20,12 +20,17 @@ internal sealed class RunLog : IDisposable
     /// <param name="faulty">
     /// The node that the run deliberately hangs and kills, or null. Its log messages are expected, so they are omitted.
     /// </param>
-    public static RunLog Open(bool visible, string? faulty = null)
+    /// <param name="stopsAllNodes">
+    /// Whether the run ends by stopping all nodes at once. Nobody is then left to take their last messages.
+    /// </param>
+    public static RunLog Open(bool visible, string? faulty = null, bool stopsAllNodes = false)
     {
         var configuration = new LoggerConfiguration().MinimumLevel.Warning().Filter.ByExcluding(IsExpected);
         if (faulty is not null)
             configuration = configuration.Filter.ByExcluding(
                 logged => Text(logged, "LogSource").Contains($"//{faulty}", StringComparison.Ordinal));
+        if (stopsAllNodes)
+            configuration = configuration.Filter.ByExcluding(IsDropAtStop);
         if (visible)
             configuration = configuration.WriteTo.Console(
                 standardErrorFromLevel: LogEventLevel.Verbose,
@@ -42,6 +47,9 @@ internal sealed class RunLog : IDisposable
         || Text(logged, "LogSource").Contains("/system/endpointManager/", StringComparison.Ordinal)
         || Text(logged, "LogSource").Contains("/system/transports/", StringComparison.Ordinal)
         || IsTransportNoise(logged);
+
+    private static bool IsDropAtStop(LogEvent logged) => logged.RenderMessage(CultureInfo.InvariantCulture)
+        .StartsWith("This node has stopped, and dropped", StringComparison.Ordinal);
 
     // Akka's transport may warn about a connection that closes while the node stops. If its port is taken, the node
     // tries another port or reports the error itself.

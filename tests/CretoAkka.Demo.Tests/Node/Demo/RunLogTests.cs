@@ -37,6 +37,14 @@ public sealed class RunLogTests
         Assert.True(IsShown(new Warning("/user/creto", typeof(PeerCircuits), "Settings changed")));
 
     [Fact]
+    public void Messages_that_a_stop_drops_are_shown_unless_the_run_stops_all_nodes_at_once()
+    {
+        var dropped = new Warning("MessageLog", typeof(PeerCircuits), "This node has stopped, and dropped 6");
+
+        Assert.Equal((true, false), (IsShown(dropped), IsShown(dropped, stopsAllNodes: true)));
+    }
+
+    [Fact]
     public void The_errors_of_a_circuit_are_shown_but_not_its_warnings()
     {
         Assert.False(IsShown(new Warning("circuit", typeof(CircuitProtocol), "Circuit node-4 fails")));
@@ -46,14 +54,14 @@ public sealed class RunLogTests
     private static Type TransportClass(string name) =>
         typeof(RemoteTransport).Assembly.GetType($"Akka.Remote.Transport.DotNetty.{name}", throwOnError: true)!;
 
-    private static bool IsShown(LogEvent logged)
+    private static bool IsShown(LogEvent logged, bool stopsAllNodes = false)
     {
         var before = Console.Error;
         using var error = new StringWriter();
         Console.SetError(error);
         try
         {
-            using (RunLog.Open(visible: true))
+            using (RunLog.Open(visible: true, stopsAllNodes: stopsAllNodes))
                 new EndingLogger().Tell(logged);
         }
         finally
