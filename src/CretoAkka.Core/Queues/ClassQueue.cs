@@ -90,6 +90,15 @@ internal sealed class ClassQueue<TItem>(
     public Pending<TItem>? FirstReply(bool includesActors) =>
         Earlier(_replies?.FirstToAsk, includesActors ? _replies?.FirstToActor : null);
 
+    /// <summary>Returns whether a message up to a position is waiting or in flight.</summary>
+    public bool HasPendingThrough(long position)
+    {
+        var message = _inFlight.First; // Messages are not always sent in the order of their positions.
+        while (message?.Position > position)
+            message = message.Next;
+        return message is not null || Head?.Position <= position;
+    }
+
     /// <summary>Returns the waiting messages that may be dropped, in no particular order.</summary>
     public IEnumerable<Pending<TItem>> Unreserved()
     {

@@ -175,6 +175,13 @@ public sealed class OutboundQueue<TItem>
     internal IEnumerable<Pending<TItem>> Waiting(Func<TItem, bool> isWanted) => _classes.SelectMany(
         queue => queue.Unreserved().Concat(queue.Reserved()).Where(m => isWanted(m.Item)).OrderBy(m => m.Position));
 
+    /// <summary>
+    /// Returns whether one of the first <paramref name="count"/> accepted messages is still pending, or a newer version
+    /// that has taken its position.
+    /// </summary>
+    internal bool HasPendingAmongFirst(long count) =>
+        _critical.HasPendingThrough(count) || _normal.HasPendingThrough(count) || _bulk.HasPendingThrough(count);
+
     /// <summary>Returns the first waiting message of a class, or null if the class has no waiting message.</summary>
     internal Pending<TItem>? HeadOf(MessageClass of) => _classes[of.Index].Head;
 

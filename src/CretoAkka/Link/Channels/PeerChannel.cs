@@ -218,8 +218,8 @@ internal sealed class PeerChannel
                 break;
             case ShutdownFlush.Begin flush:
                 _session?.BeginShutdown();
-                _shutdown ??= new(_gate, _node.Settings.Session.KeepAlive);
-                _shutdown.Begin(flush, Queue.Messages.Ledger, sender, _owner.Context);
+                _shutdown ??= new(_gate, Queue, _node.Settings.Session.KeepAlive);
+                _shutdown.Begin(flush, sender, _owner.Context);
                 break;
 
             // Indirect news changes when the peer is pinged or probed, and is no outcome itself. A lost connection
@@ -307,9 +307,9 @@ internal sealed class PeerChannel
         // Replies to a client pass through the supervisor's mailbox, and are not in the queue yet.
         if (_shutdown is not { IsRunning: true } || _owner.AwaitsAddress)
             return;
-        if (Queue.Messages.Ledger is { Pending: not 0 } ledger && !_shutdown.IsPastBacklog(ledger.Ended, _gate.Now))
+        if (!_shutdown.IsStageOver(_gate.Now))
         {
-            if (_shutdown.ShouldWait(ledger.Ended, _session, Queue.Grace?.Began, _gate.Now))
+            if (_shutdown.ShouldWait(_session, _gate.Now))
                 return;
             Queue.EndAll(PendingOutcome.ShutDown);
         }

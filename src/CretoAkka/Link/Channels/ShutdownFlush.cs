@@ -49,7 +49,7 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
     {
         var deadline = Now + begin.Timeout;
         _stages = new([
-            () => Request(circuits, new Begin(begin.Timeout / 2) { IsBacklogOnly = true }),
+            () => Request(circuits, new Begin(begin.Timeout / 2)),
             .. DrainWith(Intake.Replies),
             .. DrainWith(Intake.RepliesToAsks),
             () => AwaitDescendants(recipients, Times.Max(deadline - Now, TimeSpan.Zero) * ShareOfDescendants),
@@ -150,11 +150,7 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
 
     /// <summary>The node is stopping: send queued messages now, and end those that cannot be sent.</summary>
     /// <param name="Timeout">How long the shutdown waits at most for the queued messages to be sent.</param>
-    internal sealed record Begin(TimeSpan Timeout) : ChannelProtocol.IChannelMessage
-    {
-        /// <summary>Whether to wait only for the messages so far, because a busy link may never become empty.</summary>
-        public bool IsBacklogOnly { get; init; }
-    }
+    internal sealed record Begin(TimeSpan Timeout) : ChannelProtocol.IChannelMessage;
 
     /// <summary>The flush is complete.</summary>
     internal sealed class Done : ILocalMessage, IDeadLetterSuppression

@@ -33,7 +33,7 @@ internal sealed class WaitingSenders(
 
     public bool IsEmpty => Count == 0;
 
-    private int Count => _classes[0].Count + _classes[1].Count + _classes[2].Count + _unmeasured.Count;
+    public int Count => _classes[0].Count + _classes[1].Count + _classes[2].Count + _unmeasured.Count;
 
     /// <summary>
     /// Adds a message. If its size is null, the message does not wait for room, because the queue will refuse it

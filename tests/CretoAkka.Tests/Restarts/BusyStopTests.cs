@@ -1,0 +1,63 @@
+using CretoAkka.Channels;
+
+namespace CretoAkka.Tests.Restarts;
+
+/// <summary>The member a stops with default settings, and goes on sending every 10 ms, as a leader does.</summary>
+[Trait("Decision", "D27")]
+public sealed class BusyStopTests : IDisposable
+{
+    private static readonly string[] Names = ["a", "b", "c"];
+
+    private readonly VirtualNetwork _network = new()
+    {
+        Seed = 1,
+        Hocon = "creto.quorum { fault-model = crash, members { a = 1, b = 1, c = 1 } }",
+    };
+
+    private int _sent;
+
+    public BusyStopTests()
+    {
+        foreach (var name in Names)
+            _network.Start(name);
+        foreach (var (from, to) in Names.SelectMany(from => Names.Select(to => (from, to))))
+            _network.Wire(from, to).Latency = Ms(40);
+        _network.Introduce();
+        _network.Pass(Seconds(5), Send);
+    }
+
+    private VirtualNode A => _network.Nodes["a"];
+
+    public void Dispose() => _network.Dispose();
+
+    [Fact]
+    public void A_link_that_never_becomes_empty_delays_the_stop_by_a_few_round_trips()
+    {
+        var sentBefore = _sent;
+
+        Assert.InRange(Stop(), Ms(80), Ms(400));
+
+        var received = _network.Nodes["b"].Received.Messages.Cast<int>();
+        Assert.Equal(Enumerable.Range(0, sentBefore), received.Take(sentBefore));
+    }
+
+    [Fact]
+    public void Calls_of_SendAsync_that_wait_for_room_are_part_of_the_backlog()
+    {
+        var calls = Enumerable.Range(0, 8000).Select(_ => A.Circuits.SendAsync("b", "burst").AsTask()).ToList();
+
+        Stop();
+
+        Assert.Equal(calls.Count, _network.Nodes["b"].Received.Messages.Count(message => message is "burst"));
+    }
+
+    private void Send() => A.Circuits.Broadcast(_sent++);
+
+    private TimeSpan Stop()
+    {
+        var (done, began) = (new RecordingRef(A.System), _network.Now);
+        A.Circuits.Supervisor.Tell(new ShutdownFlush.Begin(A.Circuits.Settings.Session.FlushTimeout), done);
+        _network.PassUntil(() => done.Messages.Count > 0, Seconds(6), Send);
+        return _network.Now - began;
+    }
+}
