@@ -1,4 +1,5 @@
 using CretoAkka.Channels;
+using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Tests.Restarts;
 
@@ -14,6 +15,7 @@ public sealed class BusyStopTests : IDisposable
         Hocon = "creto.quorum { fault-model = crash, members { a = 1, b = 1, c = 1 } }",
     };
 
+    private MessageTraits? _traits;
     private int _sent;
 
     public BusyStopTests()
@@ -51,7 +53,28 @@ public sealed class BusyStopTests : IDisposable
         Assert.Equal(calls.Count, _network.Nodes["b"].Received.Messages.Count(message => message is "burst"));
     }
 
-    private void Send() => A.Circuits.Broadcast(_sent++);
+    [Fact]
+    public void A_peer_that_has_ended_is_not_awaited_although_the_isolation_budget_keeps_its_circuit_closed()
+    {
+        _network.Nodes["b"].Kill();
+        _network.Nodes["c"].Kill();
+
+        Assert.InRange(Stop(), TimeSpan.Zero, Ms(400));
+
+        Assert.Contains(A.Circuits.GetPeers(), peer => A.Circuits.GetState(peer.Peer) == CircuitState.Closed);
+    }
+
+    [Fact]
+    public void A_silent_peer_is_awaited_once_and_not_in_each_stage_even_if_its_messages_expire()
+    {
+        _traits = new() { Expiry = Ms(200) };
+        A.Circuits.ForceClose("b");
+        _network.Freeze("b");
+
+        Assert.InRange(Stop(), Seconds(2), Seconds(2.5));
+    }
+
+    private void Send() => A.Circuits.Broadcast(_sent++, _traits);
 
     private TimeSpan Stop()
     {

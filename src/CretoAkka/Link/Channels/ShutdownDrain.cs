@@ -23,7 +23,8 @@ internal sealed class ShutdownDrain(ICircuitView view, SendQueue queue, TimeSpan
     private long? _stageEnd; // The number of messages that came before the present stage.
     private TimeSpan _deadline;
     private TimeSpan _progressAt;
-    private (long Ended, long Bytes, bool IsEstablished) _progress = (-1, 0, false);
+    private (long Delivered, long Bytes, bool IsEstablished) _progress = (-1, 0, false);
+    private bool _hasGivenUp;
 
     /// <summary>Whether the shutdown is waiting for this channel.</summary>
     public bool IsRunning => _asker is not null;
@@ -57,13 +58,16 @@ internal sealed class ShutdownDrain(ICircuitView view, SendQueue queue, TimeSpan
     /// <param name="now">The current time.</param>
     public bool ShouldWait(OutboundSession? session, TimeSpan now)
     {
-        var progress = (queue.Messages.Ledger.Ended, session?.AcknowledgedBytes ?? 0, session?.IsEstablished ?? false);
-        if (progress != _progress)
-            (_progress, _progressAt) = (progress, now);
-        var isAwaited = session is { IsEstablished: false } || now - _progressAt < MaxSilence(session);
+        RecordProgress(session, now);
+        // Giving up ends the session too, which must not make the peer look as if it were still starting.
+        var mayBeStarting = session is { IsEstablished: false } && !_hasGivenUp;
+        var isAwaited = session is not { IsDisconnected: true }
+            && (mayBeStarting || now - _progressAt < MaxSilence(session));
         var isReached = view.Circuit.State == CircuitState.Closed
             || (view.Circuit.Mode == CircuitMode.Automatic && session is { IsTargetStuck: true });
-        return (isReached || IsBack(queue.Grace?.Began, now)) && isAwaited;
+        var waits = (isReached || IsBack(queue.Grace?.Began, now)) && isAwaited;
+        _hasGivenUp |= !waits;
+        return waits;
     }
 
     /// <summary>Lets the shutdown continue, if it is waiting.</summary>
@@ -73,6 +77,14 @@ internal sealed class ShutdownDrain(ICircuitView view, SendQueue queue, TimeSpan
         _asker?.Tell(ShutdownFlush.Done.Instance);
         _asker = null;
         _timer = null;
+    }
+
+    private void RecordProgress(OutboundSession? session, TimeSpan now)
+    {
+        var before = _progress;
+        _progress = (queue.Messages.Ledger.Delivered, session?.AcknowledgedBytes ?? 0, session?.IsEstablished ?? false);
+        if (_progress.Delivered > before.Delivered || (_progress.IsEstablished && _progress != before))
+            _progressAt = now;
     }
 
     private bool IsBack(TimeSpan? cutOffAt, TimeSpan now) => view.Circuit.Mode != CircuitMode.Quarantined
