@@ -134,8 +134,8 @@ internal abstract class FrameBuilder<TItem>(Outbox<TItem> outbox, long incarnati
     /// </summary>
     public virtual List<LinkFrame<TItem>>? BuildUnthrottled(TimeSpan now) => null;
 
-    /// <summary>Returns the frames that leave because of <see cref="LinkCircuit.SendsForCalls"/>, or null.</summary>
-    public virtual List<LinkFrame<TItem>>? BuildForCalls(TimeSpan now) => null;
+    /// <summary>Returns the frames that leave because of <see cref="LinkCircuit.SendsFreely"/>, or null.</summary>
+    public virtual List<LinkFrame<TItem>>? BuildFreely(TimeSpan now) => null;
 
     /// <summary>Returns the time at which the next marker is scheduled.</summary>
     public abstract TimeSpan MarkerDueAt(TimeSpan timeout);

@@ -38,10 +38,10 @@ internal abstract class LinkCircuit(LinkPolicy policy)
     /// closed. Only calls close a circuit that calls have opened. Such a call may be an Ask, and behind a backlog each
     /// probe would fail too. So would the work whose timeouts the application reports.
     /// </summary>
-    public bool SendsForCalls => Circuit.IsKeptOpenByApplication;
+    public bool SendsFreely => Circuit.IsKeptOpenByApplication;
 
     /// <summary>Whether the application's messages wait. Pings and empty markers still leave.</summary>
-    public bool HoldsMessages => Policy.HoldsWhileOpen && State == CircuitState.Open && !SendsForCalls;
+    public bool HoldsMessages => Policy.HoldsWhileOpen && State == CircuitState.Open && !SendsFreely;
 
     public CircuitMode Mode => Circuit.Mode;
 

@@ -51,7 +51,7 @@ internal sealed class MessagePicker<TItem>(
 
     private bool MayAwaitActor => IsCutOffByTarget || outbox.Circuit.Target.IsSlow;
 
-    private bool MayProbeWithBulk => outbox.Circuit.NeedsProbeMessage || outbox.Circuit.SendsForCalls;
+    private bool MayProbeWithBulk => outbox.Circuit.NeedsProbeMessage || outbox.Circuit.SendsFreely;
 
     private bool IsClosed => outbox.Circuit.IsClosed;
 

@@ -69,11 +69,11 @@ internal sealed class OpenCircuitSender<TItem>(LinkCircuit circuit, IPeerWay<TIt
     private TimeSpan? MarkerDueAt(FrameBuilder<TItem> session)
     {
         var isNeeded = session.Mailbox == MailboxState.Stuck
-            || ((circuit.Mode == CircuitMode.ForcedOpen || circuit.SendsForCalls)
+            || ((circuit.Mode == CircuitMode.ForcedOpen || circuit.SendsFreely)
                 && (session.HasUnacknowledged || session.Mailbox == MailboxState.Full));
         return !isNeeded ? null
             : session.Markers.Log.Waiting == 0 ? TimeSpan.Zero
-            : circuit.SendsForCalls ? _markedAt + circuit.Policy.ProbeInterval
+            : circuit.SendsFreely ? _markedAt + circuit.Policy.ProbeInterval
             : null;
     }
 }

@@ -37,7 +37,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     private long _losses;
     private TimeSpan? _lastMessageAt;
     private TimeSpan _pauseEndedAt;
-    private bool _isBuildingForCalls;
+    private bool _isBuildingFreely;
 
     // The number of segments that the peer reported as delivered. Segments that were given up do not count.
     private long _delivered;
@@ -167,16 +167,16 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         return frames;
     }
 
-    public override List<LinkFrame<TItem>>? BuildForCalls(TimeSpan now)
+    public override List<LinkFrame<TItem>>? BuildFreely(TimeSpan now)
     {
-        _isBuildingForCalls = true;
+        _isBuildingFreely = true;
         try
         {
             return Build(int.MaxValue, now);
         }
         finally
         {
-            _isBuildingForCalls = false;
+            _isBuildingFreely = false;
         }
     }
 
@@ -272,7 +272,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     // While the circuit is not closed, the bulk stream waits, unless it may carry a probe or an awaited reply.
     private bool MaySend(OutboundStream<TItem> stream) =>
-        IsClosed || stream.Class != MessageClass.Bulk || _picker.IsCutOffByTarget || Outbox.Circuit.SendsForCalls;
+        IsClosed || stream.Class != MessageClass.Bulk || _picker.IsCutOffByTarget || Outbox.Circuit.SendsFreely;
 
     private bool IsBacklogged(OutboundStream<TItem> stream) =>
         MaySend(stream) && (stream.IsRewound || _picker.Next(stream) is not null);
@@ -402,7 +402,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
             return false;
         if (message != stream.Partial)
         {
-            if (IsClosed ? !Outbox.Pace.TryConsume(now) : _isBuildingForCalls && !Outbox.Pace.TryConsumeAtRate(now))
+            if (IsClosed ? !Outbox.Pace.TryConsume(now) : _isBuildingFreely && !Outbox.Pace.TryConsumeAtRate(now))
                 return false;
             Outbox.Dequeue(message);
             if (message is { Class: MessageClass.Bulk, Reply: ReplyKind.None })

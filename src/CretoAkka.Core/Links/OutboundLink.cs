@@ -101,7 +101,7 @@ public sealed class OutboundLink<TItem, TPermit>
     internal long AcknowledgedBytes => _session?.AcknowledgedBytes ?? 0;
 
     /// <summary>Whether a message, or the rest of one, waits to be sent although the link has not failed.</summary>
-    internal bool HasBacklog => (_circuit.IsClosed || _circuit.SendsForCalls)
+    internal bool HasBacklog => (_circuit.IsClosed || _circuit.SendsFreely)
         && (_outbox.Queue.Count > 0 || _session is { HasPartial: true });
 
     /// <inheritdoc cref="FrameBuilder{TItem}.Progress"/>
@@ -540,7 +540,7 @@ public sealed class OutboundLink<TItem, TPermit>
 
     // Returns the frames that need not wait for the rate limit of a circuit that is not closed.
     private List<LinkFrame<TItem>>? BuildUnlimited(FrameBuilder<TItem> session, TimeSpan now) =>
-        (_circuit.SendsForCalls ? session.BuildForCalls(now) : null) ?? session.BuildUnthrottled(now);
+        (_circuit.SendsFreely ? session.BuildFreely(now) : null) ?? session.BuildUnthrottled(now);
 
     // Pings the peer until it has answered. From then on, sends as many frames as the window allows.
     private void AdvanceClosed(TimeSpan now)
@@ -578,7 +578,7 @@ public sealed class OutboundLink<TItem, TPermit>
         if (!_circuit.IsCurrent)
             return null;
         var limited = RateLimited is { } open ? _whileOpen.NextDue(open, now) : null;
-        if (_circuit.SendsForCalls && _outbox.Queue.Count > 0 && _outbox.Pace.NextTokenAt > now)
+        if (_circuit.SendsFreely && _outbox.Queue.Count > 0 && _outbox.Pace.NextTokenAt > now)
             limited = Times.Earliest(limited, _outbox.Pace.NextTokenAt);
         if (Active is not { } session)
             return Times.Earliest(_pings.NextDue, limited);
