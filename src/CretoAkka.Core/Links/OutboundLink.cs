@@ -202,6 +202,7 @@ public sealed class OutboundLink<TItem, TPermit>
             _whileOpen.Reset();
         _circuit.NeedsProbeMessage = (_circuit.State, state) is (CircuitState.HalfOpen, CircuitState.Open)
             && Active is { HasUnconfirmed: true };
+        _circuit.HasAcknowledged &= state != CircuitState.Open;
         _markers.StartGeneration();
         _pings.Enter(state, _restarts.IsDistrusted, now);
         _circuit.State = state;
@@ -268,8 +269,10 @@ public sealed class OutboundLink<TItem, TPermit>
         {
             case AckVerdict.Accepted:
                 // A node whose target hangs still acknowledges messages, but lets the markers wait.
-                if (answersMarker || hasConfirmed || (hasDelivered && acknowledgement.WaitingMarker == 0))
+                var hasTakenMessage = hasConfirmed || (hasDelivered && acknowledgement.WaitingMarker == 0);
+                if (answersMarker || hasTakenMessage)
                     _excuse.OnAnswer();
+                _circuit.HasAcknowledged |= hasTakenMessage;
                 foreach (var marker in markers)
                     Settle(marker, now);
                 if (!IsTargetStuck && _markers.SucceedExcused(acknowledgement.Marker, now))
