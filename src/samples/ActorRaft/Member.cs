@@ -1,3 +1,4 @@
+using Akka;
 using Akka.Actor;
 using Akka.Configuration;
 using static ActorRaft.RaftProtocol;
@@ -20,6 +21,12 @@ internal static class Member
             : RaftCircuits.Settings(self).WithText(remoting, "the sample").ToConfig());
         var raft = system.ActorOf(Raft.Props(TimeSpan.FromSeconds(1), Random.Shared), "raft");
         system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Writer(raft))), typeof(LeaderChanged));
+        // The heartbeats of a node that is stopping would keep the others from electing a new leader.
+        CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "stop-raft", async () =>
+        {
+            await raft.GracefulStop(TimeSpan.FromSeconds(3));
+            return Done.Instance;
+        });
         if (isPlain)
             raft.Tell(new Start(await Task.WhenAll(Names.Where(name => name != self).Select(ResolveAsync))));
         else

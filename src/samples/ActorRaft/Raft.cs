@@ -5,26 +5,30 @@ namespace ActorRaft;
 
 /// <summary>
 /// Elects a leader and replicates a log, after "In Search of an Understandable Consensus Algorithm" by Ongaro and
-/// Ousterhout. It knows its peers only as actor references, and nothing of circuits.
+/// Ousterhout, with pre-vote and check-quorum. It knows its peers only as actor references, and nothing of circuits.
 /// </summary>
 /// <remarks>
 /// This is no Raft for production. It keeps its term, vote and log in memory, so a stopped member must never return.
-/// It has no snapshots, pre-vote or membership changes, and does not recognize a repeated write.
+/// It has no snapshots or membership changes, and does not recognize a repeated write.
 /// </remarks>
 public sealed class Raft : ReceiveActor, IWithTimers
 {
+    private const int HeartbeatsPerTimeout = 10;
+
     private readonly TimeSpan _electionTimeout;
     private readonly Random _random;
     private readonly RaftLog _log = new();
     private IActorRef[] _peers = [];
 
     // The state of the current term.
+    private readonly HashSet<IActorRef> _preVoters = [];
     private readonly HashSet<IActorRef> _voters = [];
-    private readonly Dictionary<IActorRef, Progress> _followers = [];
+    private readonly Dictionary<IActorRef, Follower> _followers = [];
     private readonly Queue<(IActorRef Client, Committed Reply)> _pendingWrites = [];
     private long _term;
     private IActorRef? _votedFor;
-    private IActorRef? _leader;
+    private IActorRef? _leader; // Null again when the leader has fallen silent.
+    private (IActorRef Sender, RequestPreVote Request)? _refusedPreVote;
 
     /// <summary>Describes a member, which waits for <see cref="Start"/>.</summary>
     /// <param name="electionTimeout">A follower waits for its leader at least this long, and at most twice.</param>
@@ -37,10 +41,13 @@ public sealed class Raft : ReceiveActor, IWithTimers
         (_electionTimeout, _random) = (electionTimeout, random);
         Receive<Start>(OnStart);
         Receive<StandAfter>(OnStandAfter);
-        Receive<ElectionDue>(_ => StartElection());
+        Receive<LeaderSilent>(_ => ForgetLeader());
+        Receive<ElectionDue>(_ => StartPreVote());
+        Receive<RequestPreVote>(request => OnRequestPreVote(Sender, request));
+        Receive<PreVoteGranted>(vote => CountPreVote(Sender, vote.Term));
         Receive<RequestVote>(OnRequestVote);
         Receive<VoteGranted>(vote => CountVote(Sender, vote.Term));
-        Receive<HeartbeatDue>(_ => Array.ForEach(_peers, Replicate));
+        Receive<HeartbeatDue>(_ => SendHeartbeats());
         Receive<Write>(OnWrite);
         Receive<Append>(OnAppend);
         Receive<AppendReply>(OnAppendReply);
@@ -66,14 +73,28 @@ public sealed class Raft : ReceiveActor, IWithTimers
 
     private void RestartElectionTimer()
     {
+        var timeout = _electionTimeout * (1 + _random.NextDouble());
         Timers.CancelAll();
-        Timers.StartSingleTimer("election", new ElectionDue(), _electionTimeout * (1 + _random.NextDouble()));
+        Timers.StartSingleTimer("silence", new LeaderSilent(), _electionTimeout);
+        Timers.StartPeriodicTimer("election", new ElectionDue(), timeout, timeout);
+        _preVoters.Clear();
+        _refusedPreVote = null;
     }
 
     private void OnStandAfter(StandAfter stand)
     {
-        if (stand.Term == _term && !IsLeader)
-            Timers.StartSingleTimer("early-election", new ElectionDue(), stand.Delay);
+        if (stand.Term != _term || IsLeader)
+            return;
+        Timers.StartSingleTimer("early-election", new ElectionDue(), stand.Delay);
+        ForgetLeader();
+    }
+
+    // Another follower may have missed the leader a moment sooner, and have asked already.
+    private void ForgetLeader()
+    {
+        _leader = null;
+        if (_refusedPreVote is { } refused)
+            OnRequestPreVote(refused.Sender, refused.Request);
     }
 
     // Makes this node a follower if the term is new to it.
@@ -82,12 +103,49 @@ public sealed class Raft : ReceiveActor, IWithTimers
         if (term <= _term)
             return;
         if (IsLeader)
-            RestartElectionTimer();
+            StepDown();
         (_term, _votedFor, _leader) = (term, null, null);
+        _preVoters.Clear();
         _voters.Clear();
+    }
+
+    private void StepDown()
+    {
+        _leader = null;
         _followers.Clear();
         while (_pendingWrites.TryDequeue(out var write))
             write.Client.Tell(new NoLeader());
+        RestartElectionTimer();
+    }
+
+    // Pre-vote: a member begins a new term only if a majority misses the leader too. So a member that was cut off or
+    // paused cannot depose a leader that works.
+    private void StartPreVote()
+    {
+        _preVoters.Clear();
+        _preVoters.Add(Self);
+        foreach (var peer in _peers)
+            peer.Tell(new RequestPreVote(_term, _log.LastIndex, _log.LastTerm));
+        CountPreVote(Self, _term);
+    }
+
+    private void OnRequestPreVote(IActorRef sender, RequestPreVote request)
+    {
+        AdvanceTerm(request.Term);
+        _refusedPreVote = _leader is null ? null : (sender, request);
+        if (request.Term < _term || _leader is not null || _log.IsNewerThan(request.LastIndex, request.LastTerm))
+            return;
+        Timers.Cancel("early-election"); // Two candidates could split the vote.
+        sender.Tell(new PreVoteGranted(_term));
+    }
+
+    private void CountPreVote(IActorRef voter, long term)
+    {
+        if (term != _term || !_preVoters.Contains(Self))
+            return;
+        _preVoters.Add(voter);
+        if (_preVoters.Count == Majority)
+            StartElection();
     }
 
     private void StartElection()
@@ -105,7 +163,7 @@ public sealed class Raft : ReceiveActor, IWithTimers
     private void OnRequestVote(RequestVote request)
     {
         AdvanceTerm(request.Term);
-        if (request.Term < _term || _votedFor is not null || _log.IsNewerThan(request))
+        if (request.Term < _term || _votedFor is not null || _log.IsNewerThan(request.LastIndex, request.LastTerm))
             return;
         _votedFor = Sender;
         RestartElectionTimer();
@@ -118,9 +176,10 @@ public sealed class Raft : ReceiveActor, IWithTimers
             return;
         SetLeader(Self);
         foreach (var peer in _peers)
-            _followers[peer] = new Progress { SentIndex = _log.LastIndex };
+            _followers[peer] = new Follower(peer, _log, _term);
+        _preVoters.Clear();
         Timers.CancelAll();
-        Timers.StartPeriodicTimer("heartbeat", new HeartbeatDue(), _electionTimeout / 10);
+        Timers.StartPeriodicTimer("heartbeat", new HeartbeatDue(), _electionTimeout / HeartbeatsPerTimeout);
         AddEntry(value: null); // Committing this entry also commits those of earlier terms.
     }
 
@@ -150,15 +209,18 @@ public sealed class Raft : ReceiveActor, IWithTimers
     private void AddEntry(string? value)
     {
         _log.Add(new Entry(_term, value));
-        Array.ForEach(_peers, Replicate);
+        foreach (var follower in _followers.Values)
+            follower.SendEntries();
     }
 
-    // The leader does not wait for the reply. If a message is lost, the follower rejects the next one.
-    private void Replicate(IActorRef peer)
+    // Check-quorum: a leader that no longer hears a majority steps down, so that the followers which it still reaches
+    // can vote for another.
+    private void SendHeartbeats()
     {
-        var append = _log.CreateAppend(_term, after: _followers[peer].SentIndex);
-        _followers[peer].SentIndex += append.Entries.Length;
-        peer.Tell(append);
+        if (1 + _followers.Values.Count(follower => follower.MissedHeartbeats < HeartbeatsPerTimeout) < Majority)
+            StepDown();
+        foreach (var follower in _followers.Values)
+            follower.SendHeartbeat();
     }
 
     private void OnAppend(Append append)
@@ -179,11 +241,7 @@ public sealed class Raft : ReceiveActor, IWithTimers
         AdvanceTerm(reply.Term);
         if (reply.Term < _term || !_followers.TryGetValue(Sender, out var follower))
             return;
-        follower.MatchIndex = Math.Max(follower.MatchIndex, reply.MatchIndex);
-        if (!reply.IsAccepted)
-            follower.SentIndex = reply.MatchIndex;
-        if (follower.SentIndex < _log.LastIndex)
-            Replicate(Sender);
+        follower.OnReply(reply);
         Commit();
     }
 
@@ -197,13 +255,7 @@ public sealed class Raft : ReceiveActor, IWithTimers
             _pendingWrites.Dequeue().Client.Tell(write.Reply);
     }
 
-    /// <summary>How much of its log the leader has sent to a follower, and how much that follower confirmed.</summary>
-    private sealed class Progress
-    {
-        public int SentIndex { get; set; }
-
-        public int MatchIndex { get; set; }
-    }
+    private sealed record LeaderSilent : INoSerializationVerificationNeeded;
 
     private sealed record ElectionDue : INoSerializationVerificationNeeded;
 

@@ -1,49 +1,30 @@
 using Akka.Actor;
 using CretoAkka;
 using CretoAkka.Configuration;
-using CretoAkka.Core.Queues;
 using CretoAkka.Quorums;
 using static ActorRaft.RaftProtocol;
 
 namespace ActorRaft;
 
-/// <summary>All that the library adds to the Raft: detours, members and traits here, and advice below.</summary>
+/// <summary>All that the library adds to the Raft: members here, and advice below.</summary>
 public static class RaftCircuits
 {
-    /// <summary>The profile sets the fault model to crash. Detours carry messages around a cut link.</summary>
+    /// <summary>The members of a Raft only crash, so a majority is a quorum.</summary>
     public static CretoConfiguration Settings(string self) => CretoConfiguration.Reference
-        .WithProfile("raft")
         .WithValue("creto.node", self)
-        .WithValue("creto.session.detours", "on")
-        // With the profile's minimum of 2 s, the election timer would notice a hung leader before the circuits do.
-        .WithValue("creto.circuit-breaker.adaptive-timeout.min-timeout", "500ms")
-        .WithValue("creto.session.min-timeout", "500ms");
+        .WithValue("creto.quorum.fault-model", "crash");
 
     /// <summary>Declares the members, and returns a reference to each of the others.</summary>
     public static IActorRef[] Connect(ActorSystem system, string[] members, Func<string, string> addressOf)
     {
         var circuits = PeerCircuits.Get(system);
-        DeclareTraits(circuits);
+        // A write that a follower forwards must not arrive long after its client has given up.
+        circuits.DeclareTraits<Write>(_ => new MessageTraits { Expiry = TimeSpan.FromSeconds(2) });
         circuits.SetMembership(epoch: 1, members.Select(member => (PeerId)member));
         var peers = Array.FindAll(members, member => member != circuits.Self.Value);
         foreach (var peer in peers)
             circuits.AddPeer(peer, addressOf(peer));
         return [.. peers.Select(peer => circuits.GetActor(peer))];
-    }
-
-    // Raft repeats lost messages, so a peer that was away needs only the newest of each kind.
-    private static void DeclareTraits(PeerCircuits circuits)
-    {
-        var sent = 0L;
-        var expiring = new MessageTraits { Expiry = TimeSpan.FromSeconds(2) }; // the longest election timeout
-        MessageTraits Newest(string key) =>
-            expiring with { SupersedeKey = key, Version = Interlocked.Increment(ref sent) };
-
-        circuits.DeclareTraits<RequestVote>(_ => Newest("request-vote") with { Class = MessageClass.Critical });
-        circuits.DeclareTraits<VoteGranted>(_ => Newest("vote") with { Class = MessageClass.Critical });
-        circuits.DeclareTraits<Append>(append => append.Entries is [] ? Newest("heartbeat") : expiring);
-        circuits.DeclareTraits<AppendReply>(_ => Newest("append-reply"));
-        circuits.DeclareTraits<Write>(_ => expiring); // A follower forwards writes to its leader.
     }
 }
 

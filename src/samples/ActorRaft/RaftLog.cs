@@ -5,7 +5,9 @@ namespace ActorRaft;
 /// <summary>One member's log, in memory.</summary>
 internal sealed class RaftLog
 {
-    private const int MaxBatch = 100;
+    // A batch must fit a frame of Akka.Remote, which has 128,000 bytes.
+    private const int MaxBatchEntries = 100;
+    private const int MaxBatchCharacters = 32_000;
 
     private readonly List<Entry> _entries = [];
 
@@ -24,11 +26,17 @@ internal sealed class RaftLog
 
     public void Commit(int index) => CommitIndex = Math.Max(CommitIndex, index);
 
-    public bool IsNewerThan(RequestVote candidate) =>
-        (LastTerm, LastIndex).CompareTo((candidate.LastTerm, candidate.LastIndex)) > 0;
+    public bool IsNewerThan(int lastIndex, long lastTerm) => (LastTerm, LastIndex).CompareTo((lastTerm, lastIndex)) > 0;
 
-    public Append CreateAppend(long term, int after) =>
-        new(term, after, TermAt(after), [.. _entries.Skip(after).Take(MaxBatch)], CommitIndex);
+    /// <summary>Returns the entries that follow an index, as many as fit a batch, and at least one.</summary>
+    public Entry[] BatchAfter(int index)
+    {
+        var characters = 0;
+        return [.. _entries.Skip(index).Take(MaxBatchEntries).TakeWhile(Fits)];
+
+        bool Fits(Entry entry, int position) =>
+            (characters += entry.Value?.Length ?? 0) <= MaxBatchCharacters || position == 0;
+    }
 
     /// <summary>Stores a leader's entries. Returns false if the entry before them is missing or differs.</summary>
     public bool TryAppend(Append append)

@@ -7,6 +7,11 @@ public static class RaftProtocol
 {
     // Between members.
 
+    /// <summary>Asks whether the sender could win the election that would follow its present term.</summary>
+    public sealed record RequestPreVote(long Term, int LastIndex, long LastTerm);
+
+    public sealed record PreVoteGranted(long Term);
+
     public sealed record RequestVote(long Term, int LastIndex, long LastTerm);
 
     public sealed record VoteGranted(long Term);
@@ -37,7 +42,7 @@ public static class RaftProtocol
 
     public sealed record Start(IActorRef[] Peers) : INoSerializationVerificationNeeded;
 
-    /// <summary>Starts an election after a delay, unless this node first votes or hears a leader.</summary>
+    /// <summary>The leader has failed: stand after a delay, unless this node first votes or hears a leader.</summary>
     public sealed record StandAfter(TimeSpan Delay, long Term) : INoSerializationVerificationNeeded;
 
     /// <summary>Published on the event stream when this node stands for election.</summary>

@@ -5,7 +5,10 @@ namespace CretoAkka.Delivery.Tests.Raft;
 /// <summary>The hosts, disks and processes of a Raft on the virtual network.</summary>
 internal sealed class RaftGroup(int seed, bool hasCircuits) : IDisposable
 {
-    public static readonly string Hocon = $"{WorkingCopy.Read("hocon/raft.conf")}\n{CircuitTransport.Hocon}";
+    /// <summary>The settings that the guide shows for changing members, with their profile written out.</summary>
+    public static readonly string Hocon = Pages.Fences("docs/raft.md", WorkingCopy.Read("docs/raft.md"))
+        .Single(fence => fence.Text.StartsWith("include", StringComparison.Ordinal))
+        .Text.Replace("include \"raft\"", WorkingCopy.Read("hocon/raft.conf"), StringComparison.Ordinal);
 
     private readonly VirtualNetwork _network = new() { Seed = seed, Hocon = Hocon };
     private readonly Random _seeds = new(seed);

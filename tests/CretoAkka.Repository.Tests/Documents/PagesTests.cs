@@ -14,16 +14,18 @@ public sealed class PagesTests
     }
 
     [Theory]
-    [InlineData("DeclareTraits")]
-    [InlineData("PrimarySuspected")]
-    public void The_traits_and_the_advice_for_raft_are_those_of_the_sample(string topic)
+    [InlineData("DeclareTraits", "RaftCircuits.cs")]
+    [InlineData("PrimarySuspected", "RaftCircuits.cs")]
+    [InlineData("CoordinatedShutdown", "Member.cs")]
+    public void The_code_for_raft_is_that_of_the_sample(string topic, string file)
     {
         var shown = Pages.Fences("docs/raft.md", WorkingCopy.Read("docs/raft.md"))
             .Single(fence => fence.Text.Contains(topic, StringComparison.Ordinal));
 
-        Assert.Subset(Lines(WorkingCopy.Read("src/samples/ActorRaft/RaftCircuits.cs")), Lines(shown.Text));
+        Assert.Subset(Lines(WorkingCopy.Read($"src/samples/ActorRaft/{file}")), Lines(shown.Text));
 
-        static HashSet<string> Lines(string text) => [.. text.Split('\n', StringSplitOptions.TrimEntries)];
+        static HashSet<string> Lines(string text) =>
+            [.. text.Split('\n', StringSplitOptions.TrimEntries).Where(line => line != "using ActorRaft;")];
     }
 
     [Fact]

@@ -1,30 +1,29 @@
+using ActorRaft;
 using Akka.Actor;
 using CretoAkka.Configuration;
-using Xunit.Abstractions;
 using static ActorRaft.RaftProtocol;
 
 namespace CretoAkka.Tests.Elections;
 
-/// <summary>The effect of detours and election advice on the ActorRaft sample.</summary>
+/// <summary>The sample ActorRaft on circuits, with the settings of docs/raft.md.</summary>
 [Trait("Decision", "D23")]
 [Trait("Decision", "D26")]
-public class ElectionTests(ITestOutputHelper output)
+public class ElectionTests
 {
     protected virtual int Runs => 3;
 
     private IEnumerable<int> Seeds => Enumerable.Range(1, Runs);
 
     [Fact]
-    public void Advice_cuts_the_pause_after_a_killed_leader_to_a_third() =>
-        Assert.InRange(PauseRatio(raft => raft.Kill(raft.Leader)), 0, 1 / 3.0);
+    public void The_sample_has_the_settings_of_the_guide()
+    {
+        var guide = CretoConfiguration.Reference.WithText(VirtualRaft.GuideHocon, "the guide");
 
-    [Fact]
-    public void Advice_shortens_the_pause_after_a_hung_leader_by_at_least_a_fifth() =>
-        Assert.InRange(PauseRatio(raft => raft.Network.Nodes[raft.Leader].IsPaused = true), 0, 0.8);
+        var sample = RaftCircuits.Settings("node-1")
+            .WithText("creto.quorum.members { node-1 = 1, node-2 = 1, node-3 = 1 }", "its call of SetMembership");
 
-    [Fact]
-    public void A_leader_that_pauses_for_600_ms_causes_no_election() =>
-        Assert.Empty(SeedsWithElection(raft => raft.Pause(raft.Leader, 600)));
+        Assert.Equivalent(guide.ToSettings(), sample.ToSettings(), strict: true);
+    }
 
     [Fact]
     public void A_reset_connection_causes_no_election() =>
@@ -33,21 +32,58 @@ public class ElectionTests(ITestOutputHelper output)
     [Fact]
     public void A_cut_link_causes_no_election() => Assert.Empty(SeedsWithElection(CutFollower));
 
-    [Fact]
-    public void With_default_timings_a_cut_link_causes_an_election_only_without_detours()
-    {
-        Assert.Empty(SeedsWithElection(CutFollower, _ => Detours("on")));
-        Assert.Equal(Seeds, SeedsWithElection(CutFollower, _ => Detours("off")));
+    [Theory]
+    [InlineData("off", false)]
+    [InlineData("on", true)]
+    public void A_cut_link_costs_no_commit_and_only_a_detour_keeps_its_follower_current(string detours, bool isCurrent) =>
+        Assert.All(Seeds, seed =>
+        {
+            using var raft = new VirtualRaft(new(seed) { Hocon = $"creto.session.detours = {detours}" });
+            var (follower, before) = (raft.AnyBut(raft.Leader), raft.Writes.Count);
 
-        static CretoConfiguration Detours(string value) =>
-            CretoConfiguration.Reference.WithText(
-                $"creto {{ session.detours = {value}, quorum.fault-model = crash }}", "test");
+            raft.Cut(raft.Leader, follower);
+            raft.Pass(4000);
+
+            Assert.All(raft.Writes[before..^5], write => Assert.True(write.Took < Ms(100)));
+            Assert.Equal(isCurrent, raft.LogOf(follower)!.CommitIndex > raft.Commits[^10].Index);
+        });
+
+    [Theory]
+    [InlineData(RaftKind.Plain)]
+    [InlineData(RaftKind.Guide)]
+    internal void A_leader_that_reaches_only_one_of_four_followers_steps_down(RaftKind kind) => Assert.All(Seeds, seed =>
+    {
+        using var raft = new VirtualRaft(new(seed) { Size = 5, Kind = kind });
+        var leader = raft.Leader;
+
+        raft.Stall([leader], raft.Followers[1..], 1200);
+
+        Assert.Equal(new NoLeader(), raft.AnswerOf(leader, new Write("refused")));
+    });
+
+    [Theory]
+    [InlineData(RaftKind.Plain)]
+    [InlineData(RaftKind.Guide)]
+    internal void A_hung_follower_gets_a_bounded_number_of_entries_and_then_catches_up(RaftKind kind)
+    {
+        using var raft = new VirtualRaft(new(Seed: 1) { Kind = kind, WriteBytes = 20_000, MegabitsPerSecond = 100 });
+        var follower = raft.Followers[0];
+        var link = raft.Links[(raft.Leader, follower)];
+        var before = link.Bytes;
+
+        raft.Burst(2000);
+        raft.Pause(follower, 5000);
+
+        Assert.InRange(link.Bytes - before, 0, 1_000_000);
+        raft.Pass(10_000);
+        Assert.InRange(raft.LogOf(follower)!.CommitIndex, raft.Commits[^10].Index, int.MaxValue);
+        Assert.InRange(raft.Writes[^5].Took!.Value, TimeSpan.Zero, Ms(100));
     }
 
     [Fact]
     public void A_member_that_has_thrown_an_exception_never_votes_again()
     {
-        using var raft = new VirtualRaft(seed: 1);
+        using var raft = new VirtualRaft(new(Seed: 1));
         var member = raft.Network.Nodes[raft.AnyBut(raft.Leader)];
         var candidate = new RecordingRef(member.System);
 
@@ -71,7 +107,7 @@ public class ElectionTests(ITestOutputHelper output)
     [Fact]
     public void The_next_follower_keeps_its_turn_when_it_refuses_a_stale_candidate() => Assert.All(Seeds, seed =>
     {
-        using var raft = new VirtualRaft(seed);
+        using var raft = new VirtualRaft(new(seed));
         var firstInTurn = Array.FindAll(raft.Names, name => name != raft.Leader)[raft.Term % 2];
         raft.Cut(raft.Leader, firstInTurn);
         raft.Pass(50);
@@ -86,20 +122,15 @@ public class ElectionTests(ITestOutputHelper output)
     [Fact]
     public void A_group_of_one_commits_a_write_at_once()
     {
-        using var raft = new VirtualRaft(seed: 1, size: 1);
-        var member = raft.Network.Nodes[raft.Leader];
-        var client = new RecordingRef(member.System);
+        using var raft = new VirtualRaft(new(Seed: 1) { Size = 1 });
 
-        member.Replica.Tell(new Write("alone"), client);
-        raft.Network.Settle();
-
-        Assert.Equal("alone", Assert.IsType<Committed>(Assert.Single(client.Messages)).Value);
+        Assert.Equal("alone", Assert.IsType<Committed>(raft.AnswerOf(raft.Leader, new Write("alone"))).Value);
     }
 
     [Fact]
     public void Random_faults_never_elect_two_leaders_in_a_term_or_lose_a_committed_entry() => Assert.All(Seeds, seed =>
     {
-        using var raft = new VirtualRaft(seed, size: seed % 2 == 0 ? 5 : 3);
+        using var raft = new VirtualRaft(new(seed) { Size = seed % 2 == 0 ? 5 : 3 });
         for (var fault = 0; fault < 8; fault++)
             InjectFault(raft);
         foreach (var (first, second) in raft.Living.SelectMany(first => raft.Living.Select(second => (first, second))))
@@ -108,10 +139,10 @@ public class ElectionTests(ITestOutputHelper output)
         raft.PassUntilCommit();
         var commits = raft.Commits.ToList();
         raft.PassUntil(
-            () => raft.Living.All(node => raft.LogOf(node).CommitIndex >= commits.Max(commit => commit.Index)));
+            () => raft.Living.All(node => raft.LogOf(node)!.CommitIndex >= commits.Max(commit => commit.Index)));
 
         Assert.Distinct(raft.Leaders.Select(leader => leader.Term));
-        foreach (var log in raft.Living.Select(raft.LogOf))
+        foreach (var log in raft.Living.Select(node => raft.LogOf(node)!))
             Assert.Equal(
                 commits.Select(commit => commit.Value), commits.Select(commit => log.Entries[commit.Index - 1].Value));
         Assert.All(raft.Network.Nodes.Values, node => Assert.Empty(node.Errors));
@@ -144,7 +175,7 @@ public class ElectionTests(ITestOutputHelper output)
     // A follower forwards a write just as its outgoing links fail for 5 s.
     private static bool CommitsLate(int seed, Action<VirtualWire, bool> setFault)
     {
-        using var raft = new VirtualRaft(seed);
+        using var raft = new VirtualRaft(new(seed));
         var follower = raft.AnyBut(raft.Leader);
         var wires = raft.Names.Select(node => raft.Network.Wire(follower, node)).ToList();
         wires.ForEach(wire => setFault(wire, true));
@@ -152,7 +183,7 @@ public class ElectionTests(ITestOutputHelper output)
         raft.Pass(5000);
         wires.ForEach(wire => setFault(wire, false));
         raft.Pass(5000);
-        var log = raft.LogOf(raft.Leader);
+        var log = raft.LogOf(raft.Leader)!;
         return log.Entries.Take(log.CommitIndex).Any(entry => entry.Value == "late");
     }
 
@@ -163,36 +194,18 @@ public class ElectionTests(ITestOutputHelper output)
         raft.Network.Wire(follower, raft.Leader).IsCut = raft.Random.Next(2) == 0;
     }
 
-    private List<int> SeedsWithElection(Action<VirtualRaft> fault, Func<string, CretoConfiguration>? settings = null) =>
-        Seeds.ToList().FindAll(seed =>
-        {
-            using var raft = new VirtualRaft(seed, settings: settings);
-            fault(raft);
-            raft.Pass(4000);
-            return raft.Elections > 0;
-        });
-
-    // The median pause with advice, divided by the median pause without advice.
-    private double PauseRatio(Action<VirtualRaft> fault) =>
-        MedianPause(fault, isAdvised: true) / MedianPause(fault, isAdvised: false);
-
-    private double MedianPause(Action<VirtualRaft> fault, bool isAdvised)
+    private List<int> SeedsWithElection(Action<VirtualRaft> fault) => Seeds.ToList().FindAll(seed =>
     {
-        var pauses = Seeds.Select(seed =>
-        {
-            using var raft = new VirtualRaft(seed, isAdvised);
-            fault(raft);
-            return raft.PassUntilCommit().TotalMilliseconds;
-        }).Order().ToList();
-        output.WriteLine(
-            $"{(isAdvised ? "With" : "Without")} advice: median {pauses[Runs / 2]} ms, of {string.Join(' ', pauses)}");
-        return pauses[Runs / 2];
-    }
+        using var raft = new VirtualRaft(new(seed));
+        fault(raft);
+        raft.Pass(4000);
+        return raft.Elections > 0;
+    });
 }
 
 /// <summary>The same tests with fifty seeds.</summary>
 [Trait("Category", "Long")]
-public sealed class LongElectionTests(ITestOutputHelper output) : ElectionTests(output)
+public sealed class LongElectionTests : ElectionTests
 {
     protected override int Runs => 50;
 }

@@ -1,30 +1,45 @@
+using System.Globalization;
 using ActorRaft;
 using Akka.Actor;
 using Akka.Remote;
-using CretoAkka.Configuration;
+using CretoAkka.Channels;
 using static ActorRaft.RaftProtocol;
 
 namespace CretoAkka.Tests.Elections;
 
-/// <summary>
-/// The sample's Raft on a seeded virtual network, with election timeouts of 1 to 2 s and 25 writes a second.
-/// </summary>
+/// <summary>The sample's Raft on a seeded virtual network, with a client that writes at a steady rate.</summary>
+/// <remarks>
+/// Plain Tells cross the same wires as the frames of circuits. That is kinder than Akka.Remote, which also has a
+/// handshake, and a gate after a failed connection.
+/// </remarks>
 internal sealed class VirtualRaft : IDisposable
 {
-    private static readonly TimeSpan WriteInterval = TimeSpan.FromMilliseconds(40);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    /// <summary>The first block of settings in the guide, which is the one that a reader copies.</summary>
+    public static readonly string GuideHocon =
+        Pages.Fences("docs/raft.md", WorkingCopy.Read("docs/raft.md")).First(fence => fence.Language == "hocon").Text;
 
+    private static readonly TimeSpan Patience = Seconds(30);
+
+    private readonly RaftSetup _setup;
     private readonly Dictionary<string, RecordingRef> _clients = [];
+    private readonly SortedSet<string> _leading = new(StringComparer.Ordinal);
     private TimeSpan _nextWrite;
-    private int _writes;
 
     /// <summary>Starts a group, and runs it until it has committed for a while.</summary>
-    public VirtualRaft(int seed, bool isAdvised = true, int size = 3, Func<string, CretoConfiguration>? settings = null)
+    public VirtualRaft(RaftSetup setup)
     {
-        (Random, Network) = (new Random(seed), new VirtualNetwork { Seed = seed });
-        Names = [.. Enumerable.Range(1, size).Select(number => $"node-{number}")];
+        (_setup, Random) = (setup, new(setup.Seed));
+        Network = new() { Seed = setup.Seed, Hocon = GuideHocon };
+        Names = [.. Enumerable.Range(1, setup.Size).Select(number => $"node-{number}")];
+        foreach (var (from, to) in Names.SelectMany(from => Names.Select(to => (from, to))))
+        {
+            Network.Wire(from, to).Latency = setup.MaxDelay * (Random.Next(1, 31) / 30.0);
+            Links[(from, to)] = new(Network, Network.Wire(from, to), setup.MegabitsPerSecond);
+        }
+        foreach (var (name, timers) in Names.Zip(DrawTimers()))
+            StartMember(name, timers);
         foreach (var name in Names)
-            StartMember(name, (settings ?? RaftCircuits.Settings)(name), isAdvised);
+            Connect(Network.Nodes[name]);
         PassUntil(() => Commits.Count > 0);
         Pass(Random.Next(1000, 1500));
         Elections = 0;
@@ -36,8 +51,13 @@ internal sealed class VirtualRaft : IDisposable
 
     public string[] Names { get; }
 
+    public Dictionary<(string From, string To), TcpLink> Links { get; } = [];
+
     /// <summary>The number of elections started since the constructor returned.</summary>
     public int Elections { get; private set; }
+
+    /// <summary>How often links have stalled and gone on again.</summary>
+    public int Stalls { get; private set; }
 
     /// <summary>The nodes that have won an election.</summary>
     public List<(string Node, long Term)> Leaders { get; } = [];
@@ -45,27 +65,54 @@ internal sealed class VirtualRaft : IDisposable
     /// <summary>The writes that a client has seen committed.</summary>
     public List<Committed> Commits { get; } = [];
 
+    /// <summary>When each steady write was due, and how long its commit took. Null if it has not committed.</summary>
+    public List<(TimeSpan At, TimeSpan? Took)> Writes { get; } = [];
+
+    /// <summary>Called before each step of 10 ms.</summary>
+    public Action? OnStep { get; set; }
+
     public string Leader => Leaders.MaxBy(leader => leader.Term).Node;
 
     public long Term => Leaders.Max(leader => leader.Term);
 
     public string[] Living => Array.FindAll(Names, name => !Network.Nodes[name].IsDead);
 
+    public string[] Followers => Array.FindAll(Living, name => name != Leader);
+
     public string AnyBut(string node) => Random.GetItems<string>([.. Living.Where(name => name != node)], 1)[0];
 
-    public void Pass(int milliseconds) => Network.Pass(TimeSpan.FromMilliseconds(milliseconds), Write);
+    public void Pass(int milliseconds) => Network.Pass(Ms(milliseconds), Step);
 
-    public void PassUntil(Func<bool> holds) => Network.PassUntil(holds, Patience, Write);
+    public void PassUntil(Func<bool> holds) => Network.PassUntil(holds, Patience, Step);
 
-    /// <summary>Returns how long it takes until the next write is committed.</summary>
+    /// <summary>Returns how long it takes until a write that is sent from now on is committed.</summary>
     public TimeSpan PassUntilCommit()
     {
-        var (start, commits) = (Network.Now, Commits.Count);
-        PassUntil(() => Commits.Count > commits);
+        var (start, earlier) = (Network.Now, Writes.Count);
+        PassUntil(() => Writes.Skip(earlier).Any(write => write.Took is not null));
         return Network.Now - start;
     }
 
+    /// <summary>Gives the leader many writes at once, beside the steady ones.</summary>
+    public void Burst(int writes)
+    {
+        for (var i = 0; i < writes; i++)
+            Write("burst");
+    }
+
     public void Kill(string node) => Network.Nodes[node].Kill();
+
+    /// <summary>Stops a node in the order of the sample: first its Raft, then its circuits, then its process.</summary>
+    public void Stop(string name)
+    {
+        var node = Network.Nodes[name];
+        var done = new RecordingRef(node.System);
+        node.Replica.Tell(PoisonPill.Instance, ActorRefs.NoSender);
+        Network.Settle();
+        node.Circuits.Supervisor.Tell(new ShutdownFlush.Begin(node.Circuits.Settings.Session.FlushTimeout), done);
+        PassUntil(() => done.Messages.Count > 0);
+        node.Kill();
+    }
 
     /// <summary>Resets the connection between two nodes. Akka gates it for a second, and then connects again.</summary>
     public void Reset(string first, string second)
@@ -83,19 +130,36 @@ internal sealed class VirtualRaft : IDisposable
     public void Cut(string first, string second, bool isCut = true) =>
         Network.Wire(first, second).IsCut = Network.Wire(second, first).IsCut = isCut;
 
+    /// <summary>Holds up the links between two sets of nodes for a while, in both directions.</summary>
+    public void Stall(string[] these, string[] those, int milliseconds)
+    {
+        var links = Links.Where(link => Joins(link.Key.From, link.Key.To) || Joins(link.Key.To, link.Key.From))
+            .Select(link => link.Value).ToList();
+        links.ForEach(link => link.Stall(Ms(milliseconds)));
+        Pass(milliseconds);
+        links.ForEach(link => link.Resume());
+        Stalls++;
+
+        bool Joins(string first, string second) => these.Contains(first) && those.Contains(second);
+    }
+
     public void Pause(string node, int milliseconds)
     {
         Network.Nodes[node].IsPaused = true;
-        Pass(milliseconds);
+        Stall([node], Names, milliseconds);
         Network.Nodes[node].IsPaused = false;
     }
 
-    public LogContents LogOf(string node)
+    /// <summary>Returns the log of a member, or null if its Raft has stopped.</summary>
+    public LogContents? LogOf(string node) => (LogContents?)AnswerOf(node, new GetLog());
+
+    /// <summary>Returns what a member answers to a request while no time passes, or null.</summary>
+    public object? AnswerOf(string node, object request)
     {
-        var reader = new RecordingRef(Network.Nodes[node].System);
-        Network.Nodes[node].Replica.Tell(new GetLog(), reader);
+        var client = new RecordingRef(Network.Nodes[node].System);
+        Replica(node).Tell(request, client);
         Network.Settle();
-        return (LogContents)reader.Messages[0];
+        return client.Messages.SingleOrDefault();
     }
 
     public void Dispose() => Network.Dispose();
@@ -105,41 +169,90 @@ internal sealed class VirtualRaft : IDisposable
     private void Publish(string node, AssociationEvent change) =>
         Network.Nodes[node].System.EventStream.Publish(change);
 
-    private void StartMember(string name, CretoConfiguration settings, bool isAdvised)
+    // Fixed timeouts are spread evenly, because two that are almost equal would split every vote.
+    private Random[] DrawTimers()
     {
-        var node = Network.Start(
-            name, settings.ToSettings(), replica: _ => Raft.Props(TimeSpan.FromSeconds(1), new(Random.Next())));
-        node.Circuits.RegisterMessages(typeof(Raft).Assembly);
-        foreach (var peer in Names)
-            Network.Wire(name, peer).Latency = TimeSpan.FromMilliseconds(Random.Next(1, 30));
+        if (_setup.FixedTimers is not { } seed)
+            return Array.ConvertAll(Names, _ => new Random(Random.Next()));
+        var random = new Random(seed);
+        var offset = random.NextDouble();
+        Random[] timers = [.. Enumerable.Range(0, Names.Length).Select(i => new Constant((i + offset) / Names.Length))];
+        random.Shuffle(timers);
+        return timers;
+    }
+
+    private void StartMember(string name, Random timers)
+    {
+        var members = string.Join(", ", Names.Select(member => $"{member} = 1"));
+        var hocon = $"creto {{ node = {name}, quorum.members {{ {members} }} }}\n{_setup.Hocon}";
+        var node = Network.Start(name, hocon: hocon, replica: _ => Raft.Props(_setup.ElectionTimeout, timers));
         var client = _clients[name] = new RecordingRef(node.System, message => Record(node, message));
         node.System.EventStream.Subscribe(client, typeof(ElectionStarted));
         node.System.EventStream.Subscribe(client, typeof(LeaderChanged));
-        if (isAdvised)
-            RaftAdvisor.Attach(node.System, node.Replica, Names);
+    }
+
+    private void Connect(VirtualNode node)
+    {
+        if (_setup.Kind == RaftKind.PlainWatchingConnections)
+            ConnectionWatcher.Attach(node, Names);
+        if (_setup.Kind != RaftKind.Guide)
+        {
+            var others = Names.Where(name => name != node.Name);
+            node.Replica.Tell(new Start([.. others.Select(name => new RemoteSender(node, name, Replica(name)))]));
+            return;
+        }
+        node.Circuits.RegisterMessages(typeof(Raft).Assembly);
+        _setup.DeclareTraits?.Invoke(node.Circuits);
+        RaftAdvisor.Attach(node.System, node.Replica, Names);
         node.Replica.Tell(new Start(RaftCircuits.Connect(node.System, Names, VirtualNode.AddressOf)));
     }
 
+    private IActorRef Replica(string node) => Network.Nodes[node].Replica;
+
     private void Record(VirtualNode node, object message)
     {
-        if (message is ElectionStarted)
-            Elections++;
-        else if (message is LeaderChanged change && change.Leader.Equals(node.Replica))
-            Leaders.Add((node.Name, change.Term));
-        else if (message is Committed commit)
-            Commits.Add(commit);
+        switch (message)
+        {
+            case ElectionStarted:
+                Elections++;
+                break;
+            case LeaderChanged change when change.Leader.Equals(node.Replica):
+                Leaders.Add((node.Name, change.Term));
+                _leading.Add(node.Name);
+                break;
+            case LeaderChanged:
+                _leading.Remove(node.Name);
+                break;
+            case Committed commit:
+                Commits.Add(commit);
+                if (int.TryParse(commit.Value, CultureInfo.InvariantCulture, out var number))
+                    Writes[number] = (Writes[number].At, Writes[number].Took ?? Network.Now - Writes[number].At);
+                break;
+        }
     }
 
-    // Former leaders get writes too, because they may not know that they were replaced.
-    private void Write()
+    private void Step()
     {
+        OnStep?.Invoke();
         if (Network.Now < _nextWrite)
             return;
-        _nextWrite = Network.Now + WriteInterval;
-        foreach (var node in Leaders.Select(leader => Network.Nodes[leader.Node]).Distinct().ToList())
+        _nextWrite = Network.Now + Seconds(1 / _setup.WritesPerSecond);
+        Writes.Add((Network.Now, null));
+        Write($"{Writes.Count - 1}");
+    }
+
+    // A former leader gets writes too, until it learns that it was replaced.
+    private void Write(string value)
+    {
+        foreach (var node in _leading.Select(name => Network.Nodes[name]).ToList())
         {
             if (node is { IsDead: false, IsPaused: false })
-                node.Replica.Tell(new Write($"{++_writes}"), _clients[node.Name]);
+                node.Replica.Tell(new Write(value.PadRight(_setup.WriteBytes)), _clients[node.Name]);
         }
+    }
+
+    private sealed class Constant(double value) : Random
+    {
+        public override double NextDouble() => value;
     }
 }
