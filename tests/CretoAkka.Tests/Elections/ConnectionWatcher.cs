@@ -13,6 +13,8 @@ internal sealed class ConnectionWatcher : ReceiveActor
 
     public ConnectionWatcher(IActorRef raft, string self, string[] members)
     {
+        Context.System.EventStream.Subscribe(Self, typeof(LeaderChanged));
+        Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         Receive<LeaderChanged>(change => _latest = change);
         Receive<DisassociatedEvent>(ended =>
         {
@@ -22,12 +24,5 @@ internal sealed class ConnectionWatcher : ReceiveActor
             var position = (Array.IndexOf(followers, self) + _latest.Term) % followers.Length;
             raft.Tell(new StandAfter(position * Turn, _latest.Term));
         });
-    }
-
-    public static void Attach(VirtualNode node, string[] members)
-    {
-        var watcher = node.System.ActorOf(Props.Create(() => new ConnectionWatcher(node.Replica, node.Name, members)));
-        node.System.EventStream.Subscribe(watcher, typeof(LeaderChanged));
-        node.System.EventStream.Subscribe(watcher, typeof(DisassociatedEvent));
     }
 }

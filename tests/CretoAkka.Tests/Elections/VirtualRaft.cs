@@ -194,7 +194,7 @@ internal sealed class VirtualRaft : IDisposable
     private void Connect(VirtualNode node)
     {
         if (_setup.Kind == RaftKind.PlainWatchingConnections)
-            ConnectionWatcher.Attach(node, Names);
+            node.System.ActorOf(Props.Create<ConnectionWatcher>(node.Replica, node.Name, Names));
         if (_setup.Kind != RaftKind.Guide)
         {
             var others = Names.Where(name => name != node.Name);
