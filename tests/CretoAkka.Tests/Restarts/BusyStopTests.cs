@@ -54,14 +54,31 @@ public sealed class BusyStopTests : IDisposable
     }
 
     [Fact]
-    public void A_peer_that_has_ended_is_not_awaited_although_the_isolation_budget_keeps_its_circuit_closed()
+    public void A_peer_that_has_ended_is_awaited_only_once_if_the_isolation_budget_keeps_its_circuit_closed()
     {
         _network.Nodes["b"].Kill();
         _network.Nodes["c"].Kill();
 
-        Assert.InRange(Stop(), TimeSpan.Zero, Ms(400));
+        Assert.InRange(Stop(), TimeSpan.Zero, Seconds(2.5));
 
         Assert.Contains(A.Circuits.GetPeers(), peer => A.Circuits.GetState(peer.Peer) == CircuitState.Closed);
+    }
+
+    [Fact]
+    public void A_peer_with_a_closed_circuit_gets_its_messages_if_its_connection_returns_during_the_stop()
+    {
+        _network.Nodes["b"].Kill();
+        _network.Pass(Seconds(1), Send);
+        _network.Nodes["c"].Kill();
+        _network.Pass(Ms(300), Send);
+        A.Circuits.Send("c", "last");
+        var done = BeginStop();
+        _network.Pass(Ms(700), Send);
+
+        var next = _network.Start("c");
+        _network.PassUntil(() => done.Messages.Count > 0, Seconds(5), Send);
+
+        Assert.Contains("last", next.Received.Messages);
     }
 
     [Fact]
@@ -76,10 +93,16 @@ public sealed class BusyStopTests : IDisposable
 
     private void Send() => A.Circuits.Broadcast(_sent++, _traits);
 
+    private RecordingRef BeginStop()
+    {
+        var done = new RecordingRef(A.System);
+        A.Circuits.Supervisor.Tell(new ShutdownFlush.Begin(A.Circuits.Settings.Session.FlushTimeout), done);
+        return done;
+    }
+
     private TimeSpan Stop()
     {
-        var (done, began) = (new RecordingRef(A.System), _network.Now);
-        A.Circuits.Supervisor.Tell(new ShutdownFlush.Begin(A.Circuits.Settings.Session.FlushTimeout), done);
+        var (began, done) = (_network.Now, BeginStop());
         _network.PassUntil(() => done.Messages.Count > 0, Seconds(6), Send);
         return _network.Now - began;
     }

@@ -24,7 +24,7 @@ internal sealed class ShutdownDrain(ICircuitView view, SendQueue queue, TimeSpan
     private TimeSpan _deadline;
     private TimeSpan _progressAt;
     private (long Delivered, long Bytes, bool IsEstablished) _progress = (-1, 0, false);
-    private bool _hasGivenUp;
+    private TimeSpan? _gaveUpAt;
 
     /// <summary>Whether the shutdown is waiting for this channel.</summary>
     public bool IsRunning => _asker is not null;
@@ -60,13 +60,12 @@ internal sealed class ShutdownDrain(ICircuitView view, SendQueue queue, TimeSpan
     {
         RecordProgress(session, now);
         // Giving up ends the session too, which must not make the peer look as if it were still starting.
-        var mayBeStarting = session is { IsEstablished: false } && !_hasGivenUp;
-        var isAwaited = session is not { IsDisconnected: true }
-            && (mayBeStarting || now - _progressAt < MaxSilence(session));
+        var mayBeStarting = session is { IsEstablished: false } && (_gaveUpAt is null || IsBack(_gaveUpAt, now));
+        var isAwaited = mayBeStarting || now - _progressAt < MaxSilence(session);
         var isReached = view.Circuit.State == CircuitState.Closed
             || (view.Circuit.Mode == CircuitMode.Automatic && session is { IsTargetStuck: true });
         var waits = (isReached || IsBack(queue.Grace?.Began, now)) && isAwaited;
-        _hasGivenUp |= !waits;
+        _gaveUpAt = waits ? _gaveUpAt : now;
         return waits;
     }
 

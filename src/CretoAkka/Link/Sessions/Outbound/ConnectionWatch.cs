@@ -31,9 +31,6 @@ internal sealed class ConnectionWatch(CircuitGate gate, IPeerTransport transport
     private TimeSpan? _lostAt;
     private TimeSpan _activeAt = gate.Now;
 
-    /// <summary>Whether the connection of an open session has ended, and the peer has not been back since.</summary>
-    public bool IsLost { get; private set; }
-
     public TimeSpan? NextDue => Times.Earliest(_lostAt + ReplacementTime, SilentAt);
 
     // Silence counts only while this node waits for an answer. During a detour, it pings the connection all the time.
@@ -48,12 +45,11 @@ internal sealed class ConnectionWatch(CircuitGate gate, IPeerTransport transport
         paths?.OnConnectionEnded(now);
     }
 
-    public void OnConnected(TimeSpan now) => (_lostAt, _activeAt, _wasUp, IsLost) = (null, now, true, false);
+    public void OnConnected(TimeSpan now) => (_lostAt, _activeAt, _wasUp) = (null, now, true);
 
-    /// <summary>Records a message. Only one that came over the peer's own connection ends its silence.</summary>
+    /// <summary>Records a message. One that came through a carrier or on another peer's frame does not count.</summary>
     public void OnReceived(IActorRef sender, TimeSpan now)
     {
-        IsLost = false;
         if (_own?.LeadsTo(sender) == true)
             _activeAt = now;
     }
@@ -74,9 +70,8 @@ internal sealed class ConnectionWatch(CircuitGate gate, IPeerTransport transport
         if (_lostAt + ReplacementTime <= now)
         {
             _lostAt = null;
-            var isFailure = isEstablished && paths is not { HasDetour: true };
-            IsLost |= isFailure;
-            if (isFailure && gate.Circuit.AdmitsFreely && gate.TryAdmitProbe(now, TimeSpan.Zero, out var permit))
+            if (isEstablished && paths is not { HasDetour: true } && gate.Circuit.AdmitsFreely
+                && gate.TryAdmitProbe(now, TimeSpan.Zero, out var permit))
                 gate.CompleteProbe(permit, Outcome.Failure, FailureCause.Disconnected);
         }
         if (SilentAt <= now)

@@ -72,9 +72,6 @@ internal sealed class OutboundSession : IChannelSender
     /// <summary>Whether the peer has accepted this session.</summary>
     public bool IsEstablished => _link.IsEstablished;
 
-    /// <inheritdoc cref="ConnectionWatch.IsLost"/>
-    public bool IsDisconnected => _watch.IsLost;
-
     /// <inheritdoc/>
     public bool HasSession => true;
 
