@@ -1,4 +1,6 @@
+using System.Runtime.InteropServices;
 using Akka.Actor;
+using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.DependencyInjection;
 using Akka.Event;
@@ -11,37 +13,32 @@ namespace CretoAkka.Hosting;
 /// <summary>Lets the host decide when the actor system stops, so that running requests can still use it.</summary>
 /// <remarks>
 /// A host may never get to the actor system: a request can be endless, or the program only awaits
-/// <c>WhenTerminated</c>. So the actor system stops at the latest after half of the host's <c>ShutdownTimeout</c>.
-/// A timeout that is infinite, or too long for a timer, counts as the default one.
+/// <c>WhenTerminated</c>. So the actor system stops at the latest after the host's <c>ShutdownTimeout</c>. After a
+/// signal it waits only half of that time, because the process is killed if it takes too long.
 /// </remarks>
-internal static class HostShutdown
+internal sealed class HostShutdown : IExtension
 {
     private const string Hook = "akka.coordinated-shutdown.run-by-clr-shutdown-hook";
 
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(30);
 
+    private readonly ActorSystem _system;
+    private readonly TimeSpan _timeout;
+    private readonly CancellationToken _stopping;
+
+    private HostShutdown(ActorSystem system)
+    {
+        var services = DependencyResolver.For(system).Resolver;
+        (_system, _timeout) = (system, TimeoutOf(services));
+        _stopping = services.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? CancellationToken.None;
+    }
+
+    /// <summary>Replaces Akka's handling of signals, unless the application has turned that on or off itself.</summary>
     public static void AddTo(AkkaConfigurationBuilder builder)
     {
         var ours = ConfigurationFactory.ParseString($"{Hook} = off");
-        builder.AddHocon(ours, HoconAddMode.Append).AddStartup((system, _) =>
-        {
-            var services = DependencyResolver.For(system).Resolver;
-            var timeout = TimeoutOf(services);
-            services.GetService<IHostApplicationLifetime>()?.ApplicationStopping
-                .Register(() => StopAfter(system, timeout / 2));
-            // An "off" that the user wrote is another object.
-            if (ReferenceEquals(system.Settings.Config.GetValue(Hook)?.Values[0], ours.GetValue(Hook).Values[0]))
-                StopAtExit(system, timeout);
-        });
-    }
-
-    // Akka's hook also covers Environment.Exit and the end of Main, which the host does not see.
-    private static void StopAtExit(ActorSystem system, TimeSpan timeout)
-    {
-        EventHandler stop = (_, _) =>
-            Task.WaitAny([CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance)], timeout);
-        AppDomain.CurrentDomain.ProcessExit += stop;
-        system.RegisterOnTermination(() => AppDomain.CurrentDomain.ProcessExit -= stop);
+        // An extension starts with the actor system. A callback of the builder could wait behind the application's.
+        builder.AddHocon(ours, HoconAddMode.Append).AddSetup(new DefaultHook(ours)).WithExtension<Provider>();
     }
 
     // HostOptions is not among the abstractions. A reference to its package would force our version on every host.
@@ -53,11 +50,31 @@ internal static class HostShutdown
             ? timeout
             : DefaultTimeout;
 
-    private static void StopAfter(ActorSystem system, TimeSpan delay)
+    private void Start()
+    {
+        _stopping.Register(() => After(_timeout, () => Stop(_timeout, "its ShutdownTimeout")));
+        foreach (var signal in (PosixSignal[])[PosixSignal.SIGTERM, PosixSignal.SIGINT])
+            _system.RegisterOnTermination(PosixSignalRegistration.Create(signal, OnSignal).Dispose);
+        // Akka's hook also covers Environment.Exit and the end of Main, which the host does not see.
+        AppDomain.CurrentDomain.ProcessExit += StopAtExit;
+        _system.RegisterOnTermination(() => AppDomain.CurrentDomain.ProcessExit -= StopAtExit);
+    }
+
+    // A program may give Ctrl-C a meaning of its own, and go on running.
+    private void OnSignal(PosixSignalContext context) => After(_timeout / 2, () =>
+    {
+        if (context.Signal == PosixSignal.SIGTERM || _stopping.IsCancellationRequested)
+            Stop(_timeout / 2, "half of its ShutdownTimeout since a signal");
+    });
+
+    private void StopAtExit(object? sender, EventArgs e) =>
+        Task.WaitAny([CoordinatedShutdown.Get(_system).Run(CoordinatedShutdown.ClrExitReason.Instance)], _timeout);
+
+    private void After(TimeSpan delay, Action action)
     {
         try
         {
-            system.Scheduler.Advanced.ScheduleOnce(delay, () => Stop(system, delay));
+            _system.Scheduler.Advanced.ScheduleOnce(delay, action);
         }
         catch (SchedulerException)
         {
@@ -65,15 +82,36 @@ internal static class HostShutdown
         }
     }
 
-    private static void Stop(ActorSystem system, TimeSpan waited)
+    private void Stop(TimeSpan waited, string deadline)
     {
-        var shutdown = CoordinatedShutdown.Get(system);
+        var shutdown = CoordinatedShutdown.Get(_system);
         if (shutdown.ShutdownReason is not null)
             return;
-        system.Log.Warning(
-            "The host has been stopping for {Time}, half of its ShutdownTimeout, so the actor system stops now. Await "
-            + "the host's RunAsync, and end long requests on ApplicationStopping or raise that timeout",
-            waited);
+        _system.Log.Warning(
+            "The host has been stopping for {Time}, {Deadline}, so the actor system stops now. Await the host's "
+            + "RunAsync, and end long requests on ApplicationStopping or raise that timeout. An infinite one counts as "
+            + "30 s",
+            waited, deadline);
         _ = shutdown.Run(CoordinatedShutdown.ClrExitReason.Instance);
+    }
+
+    /// <summary>Akka creates this class by its name.</summary>
+    internal sealed class Provider : ExtensionIdProvider<HostShutdown>
+    {
+        /// <inheritdoc/>
+        public override HostShutdown CreateExtension(ExtendedActorSystem system)
+        {
+            var shutdown = new HostShutdown(system);
+            if (system.Settings.Setup.Get<DefaultHook>() is { HasValue: true } hook && hook.Value.AppliesTo(system))
+                shutdown.Start();
+            return shutdown;
+        }
+    }
+
+    private sealed class DefaultHook(Config ours) : Setup
+    {
+        // A value that the application wrote is another object, even if it is "off" too.
+        public bool AppliesTo(ActorSystem system) =>
+            ReferenceEquals(system.Settings.Config.GetValue(Hook)?.Values[0], ours.GetValue(Hook).Values[0]);
     }
 }

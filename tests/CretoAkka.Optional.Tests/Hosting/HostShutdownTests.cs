@@ -35,10 +35,10 @@ public sealed class HostShutdownTests
     }
 
     [Theory]
-    [InlineData(8_000, 4)]
-    [InlineData(Timeout.Infinite, 15)]
-    [InlineData(3e9, 15)]
-    public async Task Calls_work_while_the_host_stops_until_half_of_its_timeout_has_passed(double timeout, int half)
+    [InlineData(8_000, 8)]
+    [InlineData(Timeout.Infinite, 30)]
+    [InlineData(3e9, 30)]
+    public async Task Calls_work_while_a_host_stops_by_itself_until_its_timeout_has_passed(double timeout, int seconds)
     {
         await using var node = await Node.StartAsync(
             (akka, _) => akka.WithCircuitBreakers().WithVirtualTime(),
@@ -48,12 +48,39 @@ public sealed class HostShutdownTests
         shutdown.AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "test", () => mayEnd.Task);
 
         node.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
-        time.Pass(Seconds(half - 0.1));
+        time.Pass(Seconds(seconds - 0.1));
         Assert.Null(shutdown.ShutdownReason);
         await node.Circuits.ExecuteAsync("store", _ => Task.CompletedTask);
         time.Pass(Seconds(0.2));
         mayEnd.SetResult(Akka.Done.Instance);
 
         await node.System.WhenTerminated.WaitAsync(Await.Limit);
+    }
+
+    [Theory]
+    [InlineData("on")]
+    [InlineData("off")]
+    public async Task A_program_that_sets_the_hook_itself_gets_no_deadline(string value)
+    {
+        await using var node = await Node.StartAsync((akka, _) =>
+            akka.AddHocon($"{Hook} = {value}", HoconAddMode.Append).WithCircuitBreakers().WithVirtualTime());
+
+        node.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
+        VirtualCircuits.Of(node.System).Pass(Seconds(40));
+
+        Assert.Null(CoordinatedShutdown.Get(node.System).ShutdownReason);
+    }
+
+    [UnixFact]
+    [Trait("Category", "Long")]
+    public async Task A_signal_stops_Akka_after_half_of_the_timeout_even_while_an_earlier_callback_waits()
+    {
+        await using var program = new ChildProcess("dotnet", [typeof(StartingHost).Assembly.Location, "starting"]);
+        await program.SaysAsync(StartingHost.Waits);
+
+        program.Terminate();
+
+        await program.SaysAsync("stopping for 00:00:01, half of its ShutdownTimeout");
+        await program.SaysAsync(StartingHost.Stopped);
     }
 }

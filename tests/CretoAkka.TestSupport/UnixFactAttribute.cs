@@ -1,4 +1,4 @@
-namespace CretoAkka.EndToEnd.Tests.Samples;
+namespace CretoAkka.TestSupport;
 
 /// <summary>
 /// A test that sends signals, or trusts its own certificate authorities through an OpenSSL environment variable.
