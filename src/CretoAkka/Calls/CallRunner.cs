@@ -120,7 +120,6 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         return outcome;
     }
 
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ValueTask<T> Start<TState, T>(
         CircuitGate gate,
         in AdmittedCall call,
@@ -130,38 +129,25 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         CancellationToken caller)
     {
         var slot = CallSlot<T>.Rent(slots);
-        var running = Start(slot, gate, call, operation, state, options, caller);
-        // Only now may the call give up its place: an operation that blocks its caller keeps it past the timeout.
-        if (call.Limit is { } limit)
-        {
-            if (running.IsCompleted)
-                limit.Release();
-            else
-                slot.ReleaseAtEnd(limit);
-        }
-        return running;
-    }
-
-    private static ValueTask<T> Start<TState, T>(
-        CallSlot<T> slot,
-        CircuitGate gate,
-        in AdmittedCall call,
-        Func<TState, CancellationToken, ValueTask<T>> operation,
-        TState state,
-        CallOptions? options,
-        CancellationToken caller)
-    {
         var trace = call.Samples is null ? default : CallTrace.Begin(gate);
         slot.Begin(gate, call.Admission, call.Samples, call.Now, call.Timeout, options, caller, trace);
         if (call is { Samples: not null, Admission: { Counter: null, HasPermit: true } })
             ProbeFlow.Begin(gate, call.Admission.Generation);
         T result;
+        // The place is freed only after the operation has returned: one that blocks keeps it past the timeout.
+        var limit = call.Limit;
         try
         {
             var running = operation(state, slot.Token);
             Leave(gate, call, trace);
             if (!running.IsCompletedSuccessfully)
-                return running.IsFaulted ? slot.Fail(running) : slot.AwaitOperation(running);
+            {
+                if (running.IsFaulted)
+                    return slot.Fail(running);
+                var task = slot.AwaitOperation(running, limit);
+                limit = null;
+                return task;
+            }
             // Reading the result may throw, because the application may have its own IValueTaskSource.
             result = running.Result;
         }
@@ -169,6 +155,10 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         {
             Leave(gate, call, trace);
             return slot.Fail(e);
+        }
+        finally
+        {
+            limit?.Release();
         }
         return slot.Complete(result);
     }

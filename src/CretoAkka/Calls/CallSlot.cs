@@ -31,6 +31,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     private CallLimit? _limit;
     private long _version;
     private bool _abandoned;
+    private volatile bool _hasTimedOut;
 
     // True while a call uses this slot, but the slot is still stored in _cached. Rent sets this flag instead of
     // clearing _cached, so a call that completes synchronously need not put the slot back, which saves a thread-local
@@ -145,10 +146,19 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     }
 
     /// <summary>Waits for an operation that is still running.</summary>
-    public ValueTask<T> AwaitOperation(ValueTask<T> operation)
+    /// <param name="operation">The operation.</param>
+    /// <param name="limit">The limit in which the operation holds a place until it ends or times out, if any.</param>
+    public ValueTask<T> AwaitOperation(ValueTask<T> operation, CallLimit? limit = null)
     {
         var task = Pending();
         StartDeadline();
+        if (limit is not null)
+        {
+            // With this fence, either the thread that ends the call finds the limit, or this thread sees the end.
+            Interlocked.Exchange(ref _limit, limit);
+            if (!IsRunning)
+                ReleasePlaceAtTimeout();
+        }
         try
         {
             _running = operation;
@@ -163,6 +173,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         {
             // The operation's value task was already awaited, or its source is faulty. The task may still invoke the
             // callback later, so this slot must not be reused.
+            ReleasePlace();
             if (!TryEnd(_version))
                 return task;
             Abandon(Report(e));
@@ -172,13 +183,12 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         return task;
     }
 
-    /// <summary>Frees the call's place when the call ends. The caller must not have got the call's task yet.</summary>
-    public void ReleaseAtEnd(CallLimit limit)
+    /// <inheritdoc/>
+    public override bool KeepsPlace(TimeSpan now)
     {
-        // With this fence, either the thread that ends the call finds the limit, or this thread sees the end.
-        Interlocked.Exchange(ref _limit, limit);
-        if (!IsRunning)
+        if (IsPastDeadline(now))
             ReleasePlace();
+        return Volatile.Read(ref _limit) is not null;
     }
 
     /// <inheritdoc/>
@@ -218,6 +228,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         };
         Error = new(timeout); // The slot is not used again.
         base.Expire();
+        _hasTimedOut = true;
         Abandon(timeout);
     }
 
@@ -259,6 +270,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         var fault = ConsumeResult(out var result);
         if (!won)
         {
+            ReleasePlace();
             if (fault is null)
                 LateResults.Release(result, _options);
             return;
@@ -306,6 +318,15 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     {
         if (_limit is not null)
             Interlocked.Exchange(ref _limit, null)?.Release();
+    }
+
+    // A cancellation is no failure, so only the limit bounds the operations that ignore their token.
+    private void ReleasePlaceAtTimeout()
+    {
+        if (_hasTimedOut)
+            ReleasePlace();
+        else if (_limit is not null)
+            Table.AddCancelled(this);
     }
 
     private Exception? Report(T result)
@@ -415,7 +436,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         _abandoned = true;
         Table.Remove(this);
         _registration.Unregister();
-        ReleasePlace();
+        ReleasePlaceAtTimeout();
         _source.RunContinuationsAsynchronously = true;
         try
         {

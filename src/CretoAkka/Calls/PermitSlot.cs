@@ -235,7 +235,7 @@ internal abstract class PermitSlot(SlotTable table)
     public void Sweep(TimeSpan now)
     {
         var word = Volatile.Read(ref _word);
-        if ((word & Running) == 0 || (now.Ticks < Volatile.Read(ref _deadline) && !IsBlockedPastTimeout(word, now)))
+        if ((word & Running) == 0 || !(IsPastDeadline(now) || IsBlockedPastTimeout(word, now)))
             return;
         if (Interlocked.CompareExchange(ref _word, word & ~Running, word) == word)
             Expire();
@@ -290,6 +290,14 @@ internal abstract class PermitSlot(SlotTable table)
         (_seen, _seenSince) = (word, now);
         return false;
     }
+
+    /// <summary>
+    /// Frees the place of a cancelled call if its deadline has passed. Returns whether it still has that place.
+    /// </summary>
+    public virtual bool KeepsPlace(TimeSpan now) => false;
+
+    /// <summary>Returns whether the deadline of the latest permit has passed.</summary>
+    protected bool IsPastDeadline(TimeSpan now) => now.Ticks >= Volatile.Read(ref _deadline);
 
     /// <summary>Sets the deadline of an untimed call, once its operation has returned an unfinished task.</summary>
     protected void StartDeadline()

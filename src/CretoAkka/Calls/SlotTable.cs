@@ -29,6 +29,7 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
     // The pools are queues, not stacks. A queue has its longest-unused slots at the front, where DropRetired can remove
     // them. Also, a ConcurrentQueue allocates nothing in steady use, whereas a ConcurrentStack allocates on every push.
     private readonly ConcurrentDictionary<Type, ConcurrentQueue<PermitSlot>> _pools = new();
+    private readonly ConcurrentQueue<PermitSlot> _cancelled = [];
     private PermitSlot?[] _slots = new PermitSlot?[16];
     private bool _hasSwept;
     private long _sweptAt;
@@ -114,6 +115,9 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
         }
     }
 
+    /// <summary>Lets the sweeps free the place of a cancelled call whose operation is still running.</summary>
+    public void AddCancelled(PermitSlot slot) => _cancelled.Enqueue(slot);
+
     /// <summary>Removes a slot that will not be used again.</summary>
     public void Remove(PermitSlot slot)
     {
@@ -155,6 +159,11 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
                 _retiring.Add(slot);
             else
                 slot.Sweep(now);
+        }
+        for (var left = _cancelled.Count; left > 0 && _cancelled.TryDequeue(out var cancelled); left--)
+        {
+            if (cancelled.KeepsPlace(now))
+                _cancelled.Enqueue(cancelled);
         }
         if (_retiring.Count > 0)
             Retire();

@@ -153,7 +153,56 @@ public sealed class CallLimitTests : CallingNode
             await cancelling;
         });
 
+        await Await.ThatAsync(() => CountFreePlaces() >= 2, "the last operations have ended");
         Assert.Equal(2, Fill());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_cancelled_call_keeps_its_place_until_its_operation_ends_or_times_out(bool isCancelledInside)
+    {
+        Start(Two + "creto.circuit-breaker.call-timeout = 100s", nodes: "a");
+        TaskCompletionSource<int>[] operations = [new(), new()];
+        foreach (var operation in operations)
+        {
+            using var caller = new CancellationTokenSource();
+            var call = A.Circuits.ExecuteAsync("b", _ => Run(operation, caller), caller.Token);
+            caller.Cancel();
+            Assert.True(call.IsCanceled);
+        }
+
+        Pass(99);
+        Assert.Equal(0, CountFreePlaces());
+        Complete(operations[0]);
+        Assert.Equal(1, CountFreePlaces());
+        Pass(2);
+        Assert.Equal(2, CountFreePlaces());
+        Complete(operations[1]);
+        Assert.Equal((2, 0), (CountFreePlaces(), A.Circuits.GetStats("b").Failures));
+
+        Task<int> Run(TaskCompletionSource<int> operation, CancellationTokenSource caller)
+        {
+            if (isCancelledInside)
+                caller.Cancel();
+            return operation.Task;
+        }
+
+        // A timer has no synchronization context, so the continuations of the operation run at once.
+        void Complete(TaskCompletionSource<int> operation)
+        {
+            A.Time.CreateTimer(_ => operation.SetResult(1), null, Ms(1), Timeout.InfiniteTimeSpan);
+            Pass(0.01);
+        }
+    }
+
+    private int CountFreePlaces()
+    {
+        List<Permit> permits = [];
+        while (permits.Count < 10 && A.Circuits.TryAcquire("b", out var permit))
+            permits.Add(permit);
+        permits.ForEach(permit => A.Circuits.Complete(permit, Outcome.Neutral));
+        return permits.Count;
     }
 
     // Starts ten calls that hang, and returns how many were admitted.

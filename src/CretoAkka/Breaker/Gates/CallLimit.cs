@@ -1,6 +1,6 @@
 namespace CretoAkka.Gates;
 
-/// <summary>Counts the calls that wait for one peer, for <c>max-concurrent-calls</c>. Thread-safe.</summary>
+/// <summary>Counts the operations that wait for one peer, for <c>max-concurrent-calls</c>. Thread-safe.</summary>
 internal sealed class CallLimit
 {
     // An episode of refusals ends when no call has been refused for this long.
