@@ -88,6 +88,16 @@ public record CallOptions
     public bool? DisposesLateResult { get; init; }
 
     /// <summary>
+    /// Whether a call that times out or is cancelled waits until its operation has ended. Set it if you dispose or
+    /// reuse something that the operation uses, such as a connection or a <c>DbContext</c>.
+    /// </summary>
+    /// <remarks>
+    /// The operation's token is cancelled as usual, and a timeout counts for the circuit at its deadline. If the
+    /// operation still returns a result, the caller gets it. An operation that never ends makes the call wait forever.
+    /// </remarks>
+    public bool WaitsForOperation { get; init; }
+
+    /// <summary>
     /// Whether the call gets at least the base timeout, unless it has a timeout or the latencies of a kind. The calls
     /// of a general client go to fast and slow endpoints, so earlier calls say little about the next one.
     /// </summary>

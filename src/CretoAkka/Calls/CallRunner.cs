@@ -68,7 +68,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
             ClassifyException = _ => Judge(),
             ClassifyTimeout = Judge,
         };
-        var running = Start(
+        var running = StartInSlot(
             gate, new(admission, Samples: null, clock.Now, peers.Settings.Session.MinTimeout),
             static (run, token) => Nothing.Of(new(run.RunAsync(token))), run, options, CancellationToken.None);
         await Await(running).ConfigureAwait(false);
@@ -120,7 +120,43 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         return outcome;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ValueTask<T> Start<TState, T>(
+        CircuitGate gate,
+        in AdmittedCall call,
+        Func<TState, CancellationToken, ValueTask<T>> operation,
+        TState state,
+        CallOptions? options,
+        CancellationToken caller) => options is { WaitsForOperation: true }
+            ? StartAndWait(gate, call, operation, state, options, caller)
+            : StartInSlot(gate, call, operation, state, options, caller);
+
+    // For the circuit, the call ends at its deadline or its cancellation as usual. Only the caller waits.
+    private async ValueTask<T> StartAndWait<TState, T>(
+        CircuitGate gate,
+        AdmittedCall call,
+        Func<TState, CancellationToken, ValueTask<T>> operation,
+        TState state,
+        CallOptions options,
+        CancellationToken caller)
+    {
+        Task<T>? running = null;
+        try
+        {
+            return await StartInSlot<TState, T>(
+                gate, call, (s, token) => new(running = operation(s, token).AsTask()), state, options, caller)
+                .ConfigureAwait(false);
+        }
+        catch (Exception e) when (running is not null && e is CircuitTimeoutException or OperationCanceledException)
+        {
+            await ((Task)running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!running.IsCompletedSuccessfully)
+                throw; // Drivers report a cancellation with exceptions of their own, which would hide the timeout.
+            return await running.ConfigureAwait(false);
+        }
+    }
+
+    private ValueTask<T> StartInSlot<TState, T>(
         CircuitGate gate,
         in AdmittedCall call,
         Func<TState, CancellationToken, ValueTask<T>> operation,

@@ -109,7 +109,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     {
         if (!TryEnd(_version))
         {
-            LateResults.Release(result, _options);
+            ReleaseLate(result);
             return Pending();
         }
         _registration.Dispose();
@@ -272,7 +272,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         {
             ReleasePlace();
             if (fault is null)
-                LateResults.Release(result, _options);
+                ReleaseLate(result);
             return;
         }
         if (fault is not null)
@@ -312,6 +312,12 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         _registration.Dispose();
         ReleasePlace();
         _source.SetException(exception);
+    }
+
+    private void ReleaseLate(T result)
+    {
+        if (_options is not { WaitsForOperation: true }) // Such a call gives the result to its caller.
+            LateResults.Release(result, _options);
     }
 
     private void ReleasePlace()

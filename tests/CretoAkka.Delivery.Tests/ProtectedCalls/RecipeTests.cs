@@ -82,6 +82,22 @@ public sealed class RecipeTests : TwoNodes
     }
 
     [Fact]
+    public async Task With_the_option_of_the_recipe_a_timeout_waits_for_a_late_result_as_with_Polly()
+    {
+        Start(settings: Recipe(ForPolly), nodes: "a");
+        var deaf = new TaskCompletionSource();
+        var ours = A.Circuits.ExecuteAsync("store", _ => deaf.Task, options: new() { WaitsForOperation = true });
+        Task[] calls = [Polly()(_ => deaf.Task), ours.AsTask()];
+
+        Pass(3);
+        Assert.All(calls, call => Assert.False(call.IsCompleted));
+        deaf.SetResult();
+
+        await Task.WhenAll(calls);
+        Assert.Contains("WaitsForOperation = true", WorkingCopy.Read(Page), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Unlike_with_Akka_the_back_off_survives_a_short_closing()
     {
         Start(settings: Recipe(ForAkka, "creto.circuit-breaker.backoff.factor = 2"), nodes: "a");
