@@ -59,6 +59,7 @@ internal sealed class CallAdmission(NodeClock clock, SlotTable slots, ILoggingAd
     private void ReportOverLimit(CircuitGate gate, int max)
     {
         gate.Peer.Counters.IncrementRejected();
+        FunctionCheckRun.OnOverLimit();
         if (gate.Limit.RecordRefusal(clock.Now))
             log.Warning(
                 "Calls to {Peer} are refused, because {Max} already wait for it. Find out why the peer is slow. If it "

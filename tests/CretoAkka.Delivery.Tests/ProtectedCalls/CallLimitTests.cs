@@ -196,6 +196,28 @@ public sealed class CallLimitTests : CallingNode
         }
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_health_check_whose_own_call_is_over_the_limit_says_nothing_about_the_peer(bool throws)
+    {
+        Start(Two + "creto.circuit-breaker.call-timeout = 100s", nodes: "a");
+        Fill();
+        var checks = 0;
+        A.Circuits.SetHealthCheck("b", async token =>
+        {
+            checks++;
+            var result = await A.Circuits.TryExecuteAsync("b", _ => Task.CompletedTask, token);
+            return result.Succeeded || (throws ? throw new IOException("refused") : false);
+        });
+
+        Pass(20);
+
+        Assert.InRange(checks, 10, int.MaxValue);
+        Assert.Equal(0, A.Circuits.GetStats("b").Failures);
+        Assert.Single(A.Warnings, line => line.Contains("says nothing about that peer", StringComparison.Ordinal));
+    }
+
     private int CountFreePlaces()
     {
         List<Permit> permits = [];
