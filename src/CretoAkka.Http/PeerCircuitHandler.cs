@@ -98,6 +98,7 @@ public sealed class PeerCircuitHandler : DelegatingHandler
             _checks?.WarnIfUnchecked(peer);
             return await send(request, caller).ConfigureAwait(false);
         }
+        _circuits.Clients.CheckName(peer, uri);
         try
         {
             if (request.Options.TryGetValue(Redirect, out var earlier) && earlier == (peer, uri))

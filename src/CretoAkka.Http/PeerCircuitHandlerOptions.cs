@@ -10,7 +10,7 @@ public sealed class PeerCircuitHandlerOptions
 {
     /// <summary>
     /// Returns the peer whose circuit a request goes through. The default is the authority of the request's URI, such
-    /// as <c>127.0.0.1:5002</c>.
+    /// as <c>127.0.0.1:5002</c>. It is in lower case, and leaves out a default port.
     /// </summary>
     public Func<HttpRequestMessage, PeerId> PeerOf { get; set; } = static request => request.RequestUri!.Authority;
 

@@ -21,6 +21,7 @@ internal sealed class ClientCalls(PeerTable peers, CallRunner calls, SlotTable s
     public const string SenderHeader = "Creto-Peer";
 
     private readonly AsyncLocal<bool> _isIntercepted = new();
+    private readonly MisnamedHosts _misnamed = new(log);
     private int _hasWarnedOfLimit;
 
     /// <summary>Whether the current flow began in <see cref="Intercept"/>, so that its call is counted there.</summary>
@@ -31,6 +32,9 @@ internal sealed class ClientCalls(PeerTable peers, CallRunner calls, SlotTable s
 
     /// <summary>The log for the warnings of a client.</summary>
     public ILoggingAdapter Log => log;
+
+    /// <summary>Warns once if the settings name the host of a request differently than its peer.</summary>
+    public void CheckName(PeerId peer, Uri uri) => _misnamed.Check(peers.Settings, peer, uri);
 
     /// <summary>Sends a request through the circuit of its peer.</summary>
     /// <typeparam name="T">The type of the response. One that the caller does not get is disposed.</typeparam>
