@@ -174,3 +174,17 @@ groups:
         annotations:
           summary: "Messages for {{ $labels.peer_id }} are dropped: a queue is full"
           runbook_url: '{{ with $externalLabels.runbook }}{{ . }}{{ else }}docs/runbook.md{{ end }}#queueoverflowing'
+
+      # A circuit that has been closed all the time refuses only the calls over its limit.
+      - alert: CallLimitReached
+        expr: |
+          sum by (job, namespace, peer_id) (
+            increase(circuit_breaker_rejected_total[5m]) > 0
+              unless increase(circuit_breaker_trips_total[5m]) > 0
+              unless max_over_time(circuit_breaker_state[5m]) > 0)
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Calls to {{ $labels.peer_id }} are refused: too many wait for it"
+          runbook_url: '{{ with $externalLabels.runbook }}{{ . }}{{ else }}docs/runbook.md{{ end }}#calllimitreached'

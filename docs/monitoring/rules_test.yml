@@ -590,3 +590,44 @@ tests:
             exp_annotations:
               summary: "job has been cut off for two minutes, by 1 nodes"
               runbook_url: docs/runbook.md#circuitopen
+
+  - name: CallLimitReached fires where a closed circuit refuses calls
+    interval: 1m
+    input_series:
+      - series: 'circuit_breaker_rejected_total{job="circuits", instance="node-1", peer_id="store"}'
+        values: '0 0 282 564 846'
+      - series: 'circuit_breaker_trips_total{job="circuits", instance="node-1", peer_id="store"}'
+        values: '3x4'
+      - series: 'circuit_breaker_state{job="circuits", instance="node-1", peer_id="store"}'
+        values: '0x4'
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: CallLimitReached
+        exp_alerts:
+          - exp_labels: {severity: warning, job: circuits, peer_id: store}
+            exp_annotations:
+              summary: "Calls to store are refused: too many wait for it"
+              runbook_url: docs/runbook.md#calllimitreached
+
+  - name: CallLimitReached does not fire for an open circuit, nor for one that was open between two scrapes
+    interval: 1m
+    input_series:
+      - series: 'circuit_breaker_rejected_total{job="circuits", instance="node-1", peer_id="open"}'
+        values: '0+100x7 700x4'
+      - series: 'circuit_breaker_trips_total{job="circuits", instance="node-1", peer_id="open"}'
+        values: '1x12'
+      - series: 'circuit_breaker_state{job="circuits", instance="node-1", peer_id="open"}'
+        values: '1x6 0x5'
+      - series: 'circuit_breaker_rejected_total{job="circuits", instance="node-1", peer_id="brief"}'
+        values: '0x4 100x7'
+      - series: 'circuit_breaker_trips_total{job="circuits", instance="node-1", peer_id="brief"}'
+        values: '0x4 1x7'
+      - series: 'circuit_breaker_state{job="circuits", instance="node-1", peer_id="brief"}'
+        values: '0x12'
+    alert_rule_test:
+      - eval_time: 7m
+        alertname: CallLimitReached
+        exp_alerts: []
+      - eval_time: 10m
+        alertname: CallLimitReached
+        exp_alerts: []

@@ -1,3 +1,4 @@
+using CretoAkka.Core.Circuits;
 using CretoAkka.Dashboard.Json;
 
 namespace CretoAkka.Dashboard.Feeds;
@@ -42,7 +43,7 @@ internal sealed class RecentActivity(TimeProvider time)
                 && kept.TryPeek(out var before)
                 && now.Continues(before)
                 && now.At > before.At
-                ? now.Since(before)
+                ? now.Since(before) with { OverLimit = kept.Max(now.RefusalsWhileClosedSince) }
                 : null;
         }
     }
@@ -54,11 +55,13 @@ internal sealed class RecentActivity(TimeProvider time)
         var isFirst = !kept.TryPeek(out var first) || !now.Continues(first);
         while (kept.TryPeek(out var oldest) && (now.At - oldest.At > Window || !now.Continues(oldest)))
             kept.Dequeue();
-        kept.Enqueue(isFirst ? now with { Lost = 0 } : now); // A loss before the first sample is recent too.
+        // A loss or a refusal before the first sample is recent too.
+        kept.Enqueue(isFirst ? now with { Lost = 0, Rejected = now.Trips == 0 ? 0 : now.Rejected } : now);
     }
 
     private readonly record struct Reading(
-        TimeSpan At, long Successes, long Failures, long Delivered, long Overflowed, long Lost)
+        TimeSpan At, long Successes, long Failures, long Delivered, long Overflowed, long Lost, long Rejected,
+        long Trips, bool IsClosed)
     {
         public static Reading Of(PeerReport peer, TimeSpan at) => new(
             at,
@@ -66,7 +69,14 @@ internal sealed class RecentActivity(TimeProvider time)
             peer.Stats.Failures,
             peer.Messages.Ledger.Delivered,
             peer.Messages.Ledger.Overflowed,
-            peer.LostMessages);
+            peer.LostMessages,
+            peer.Stats.Rejected,
+            peer.Stats.Trips,
+            peer.Stats.State == CircuitState.Closed);
+
+        // A circuit that has been closed all the time refuses only the calls over its limit.
+        public long RefusalsWhileClosedSince(Reading before) =>
+            before.IsClosed && Trips == before.Trips ? Math.Max(0, Rejected - before.Rejected) : 0;
 
         // Returns false if the counters have restarted since the earlier reading. They restart at 0 when the node
         // restarts, or when the peer is removed and added again.

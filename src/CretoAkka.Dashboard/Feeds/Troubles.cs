@@ -28,6 +28,7 @@ internal static class Troubles
             { State: not CircuitState.Closed } => Alerts.CircuitOpen,
             _ when recent is { Overflowed: > 0 } => Alerts.QueueOverflowing,
             _ when recent is { Lost: > 0 } => Alerts.MessagesLost,
+            _ when recent is { OverLimit: > 0 } => Alerts.CallLimitReached,
             _ when peer.Via is not null => Alerts.LinkCut,
             _ => null,
         };

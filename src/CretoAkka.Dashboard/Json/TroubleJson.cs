@@ -41,11 +41,16 @@ internal sealed record RecentActivityJson(
     double? SuccessRate,
     double MessagesPerSecond,
     long Overflowed,
-    long Lost);
+    long Lost)
+{
+    /// <summary>The number of calls that <c>max-concurrent-calls</c> refused since the circuit last closed.</summary>
+    public long OverLimit { get; init; }
+}
 
 /// <summary>The names of the alerts, each with a section of the same name in the runbook.</summary>
 internal static class Alerts
 {
+    public const string CallLimitReached = nameof(CallLimitReached);
     public const string CircuitOpen = nameof(CircuitOpen);
     public const string CircuitFlapping = nameof(CircuitFlapping);
     public const string LinkCut = nameof(LinkCut);

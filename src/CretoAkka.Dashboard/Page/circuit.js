@@ -9,6 +9,7 @@ export const positions = {
   suspected: { word: "Suspected", tone: "suspected" },
   detoured: { word: "Detour", tone: "half" },
   losing: { word: "Losses", tone: "suspected" },
+  limited: { word: "At its limit", tone: "suspected" },
   notHeard: { word: "No answer yet", tone: "idle" },
   silent: { word: "No answer", tone: "suspected" },
   quarantined: { word: "Quarantined", tone: "open" },
@@ -28,6 +29,7 @@ export function positionOf(circuit) {
   if (circuit.state === "Open") return positions.open;
   if (circuit.state === "HalfOpen") return positions.half;
   if (circuit.suspected) return positions.suspected;
+  if (circuit.lately?.overLimit) return positions.limited;
   if (circuit.via) return positions.detoured;
   if (circuit.reach === "NotHeard") return positions.notHeard;
   return circuit.mode === "ObserveOnly" ? positions.observed : positions.closed;
@@ -76,11 +78,12 @@ export const undelivered = ({ critical, normal, bulk }) =>
 // What it did over the last minute.
 export function lately(circuit) {
   if (!circuit.lately) return "";
-  const { seconds, successRate, messagesPerSecond, lost } = circuit.lately;
+  const { seconds, successRate, messagesPerSecond, lost, overLimit } = circuit.lately;
   const success = successRate === null ? "no outcome" : `${percent(successRate)} of calls and pings succeeded`;
   const length = seconds < 50 ? `${Math.round(seconds)} s` : "minute";
   const losses = lost ? `${plural(lost, "message", "messages")} lost, ` : "";
-  return `last ${length}: ${losses}${success}, ${rate(messagesPerSecond)} messages/s`;
+  const refusals = overLimit ? `${plural(overLimit, "call", "calls")} refused at the limit, ` : "";
+  return `last ${length}: ${losses}${refusals}${success}, ${rate(messagesPerSecond)} messages/s`;
 }
 
 const tones = {

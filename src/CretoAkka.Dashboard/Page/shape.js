@@ -24,7 +24,10 @@ const isTrouble = isLike({
   since: orNone(isTime), ...all(isText, "cause alert"), failure: orNone(isText), failedProbes: isNumber,
 });
 
-const isLately = isLike({ ...all(isNumber, "seconds messagesPerSecond"), ...all(orNone(isNumber), "successRate lost") });
+const isLately = isLike({
+  ...all(isNumber, "seconds messagesPerSecond"),
+  ...all(orNone(isNumber), "successRate lost overLimit"),
+});
 
 const isQueue = isLike(all(isNumber, "waiting inFlight superseded expired delivered"));
 

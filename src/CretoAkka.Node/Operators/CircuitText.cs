@@ -78,6 +78,7 @@ internal static class CircuitText
         { Mode: not "Automatic" } => $"{circuit.State} ({circuit.Mode})",
         { Suspected: true } => $"{circuit.State}, suspected",
         { State: "Closed", Lately.Lost: > 0 } => "Closed, lost messages",
+        { State: "Closed", Lately.OverLimit: > 0 and var refused } => Text($"Closed, {refused} over limit"),
         { Via: { } carrier } => $"{circuit.State}, via {carrier}",
         { Reach: "NotHeard" } => "no answer yet",
         _ => circuit.State,

@@ -156,6 +156,9 @@ internal sealed record LatelyReading
     public double MessagesPerSecond { get; set; }
 
     public long Lost { get; set; }
+
+    /// <summary>The calls that <c>max-concurrent-calls</c> refused. 0 if the node's version does not say.</summary>
+    public long OverLimit { get; set; }
 }
 
 /// <summary>A node's reply to an operator action.</summary>

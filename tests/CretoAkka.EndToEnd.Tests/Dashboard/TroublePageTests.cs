@@ -85,6 +85,26 @@ public sealed class TroublePageTests(Chromium chromium)
     }
 
     [ChromiumFact]
+    public async Task Calls_over_the_limit_are_trouble_although_the_circuit_is_closed()
+    {
+        using var network = new Testing.VirtualNetwork { Hocon = "creto.circuit-breaker.max-concurrent-calls = 18" };
+        await using var host = await DashboardHost.StartAsync(system: network.Start("server").System);
+        var answer = new TaskCompletionSource();
+        for (var call = 0; call < 300; call++)
+            _ = host.Circuits.TryExecuteAsync("store", _ => answer.Task).AsTask();
+        answer.SetResult();
+        network.Pass(Seconds(6));
+
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+
+        await Expect(page.Page.Locator("#troubles li")).ToContainTextAsync("282 calls refused at the limit", Patient);
+        await Expect(page.Page.Locator("#troubles .pill")).ToHaveTextAsync("At its limit");
+        await Expect(page.Page.Locator("#troubles a[href$='#calllimitreached']")).ToBeVisibleAsync();
+        await page.PictureAsync("at-limit");
+        Assert.Empty(page.Errors);
+    }
+
+    [ChromiumFact]
     public async Task A_client_that_has_ended_has_a_card_but_is_no_trouble()
     {
         using var network = new Testing.VirtualNetwork();

@@ -11,8 +11,8 @@ public sealed partial class RulesTests
 
     private static readonly string[] AlertNames =
     [
-        "CircuitFlapping", "CircuitOpen", "LinkCut", "MessagesLost", "PeerSuspected", "QueueOverflowing",
-        "QuorumAtRisk", "QuorumLost", "SafetyAlarm",
+        "CallLimitReached", "CircuitFlapping", "CircuitOpen", "LinkCut", "MessagesLost", "PeerSuspected",
+        "QueueOverflowing", "QuorumAtRisk", "QuorumLost", "SafetyAlarm",
     ];
 
     public static TheoryData<string> Alerts => [.. AlertNames];

@@ -1,3 +1,4 @@
+using CretoAkka.Calls;
 using CretoAkka.Node.Operators;
 using CretoAkka.Testing;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -74,6 +75,31 @@ public sealed class IncidentTests : IAsyncLifetime
         _network.Start("c");
         var healed = await StepAsync(messages: 5, reached: 3, alert: null);
         Assert.Equal("0", healed.Cell("b", "undelivered"));
+    }
+
+    [Fact]
+    public async Task Calls_over_the_limit_are_shown_for_a_minute_and_those_of_an_open_circuit_are_not()
+    {
+        Circuits.UpdateSettings("b", Circuits.GetSettings("b") with { MaxConcurrentCalls = 2 });
+        _network.Pass(TimeSpan.FromSeconds(10));
+        Circuits.ForceOpen("b");
+        Call(times: 7);
+        Circuits.Reset("b");
+        await StepAsync(messages: 0, reached: 3, alert: null);
+
+        Call(times: 300);
+        var limited = await StepAsync(messages: 0, reached: 3, "CallLimitReached");
+
+        Assert.Equal("Closed, 298 over limit", limited.Cell("b", "state"));
+        Assert.Contains(limited.Table, line => line.EndsWith("#calllimitreached", StringComparison.Ordinal));
+        _network.Pass(TimeSpan.FromMinutes(1));
+        await StepAsync(messages: 0, reached: 3, alert: null);
+
+        void Call(int times)
+        {
+            var permits = Enumerable.Range(0, times).Select(_ => Circuits.TryAcquire("b", out var p) ? p : default);
+            permits.ToList().ForEach(permit => Circuits.Complete(permit, Outcome.Success));
+        }
     }
 
     private static void AssertQuorum(OperatorReading seen, int reached)
