@@ -11,6 +11,25 @@ public sealed class FixedTimeoutTests : CallingNode
     private const string Setting = "creto.circuit-breaker.call-timeout";
 
     [Theory]
+    [InlineData(false, 25, 30)]
+    [InlineData(true, 0, 2)]
+    public void Only_a_health_check_ends_the_open_period_of_a_fixed_timeout_early(bool hasCheck, int least, int most)
+    {
+        Start("creto.circuit-breaker.call-timeout = 2s", nodes: "a");
+        Answer(20);
+        for (var i = 0; i < 5; i++)
+            Assert.IsType<CircuitTimeoutException>(Call(Never));
+        if (hasCheck)
+            A.Circuits.SetHealthCheck("b", _ => Task.FromResult(true));
+        var backAt = Network.Now;
+
+        while (Call(0.005) is CircuitOpenException)
+            Pass(0.1);
+
+        Assert.InRange(Network.Now - backAt, Seconds(least), Seconds(most + 0.2));
+    }
+
+    [Theory]
     [InlineData(1)]
     [InlineData(2000)]
     [InlineData(45_000)]

@@ -1,10 +1,11 @@
+using System.IO.Pipelines;
 using CretoAkka.Testing;
 
 namespace CretoAkka.Http.Tests;
 
-/// <summary>Settings and limits of an HTTP peer whose server never answers.</summary>
+/// <summary>The name, the limit and the timeout of an HTTP peer whose server hangs.</summary>
 [Trait("Decision", "D6")]
-public sealed class PeerNameTests : IDisposable
+public sealed class HungServerTests : IDisposable
 {
     private readonly VirtualNetwork _network = new() { Seed = 1 };
 
@@ -54,6 +55,22 @@ public sealed class PeerNameTests : IDisposable
         Assert.Equal(4, CountAdmitted(node, "https://api.example.test/"));
     }
 
+    [Fact]
+    public async Task A_body_that_hangs_is_a_success_for_the_handler_and_a_timeout_for_a_call()
+    {
+        var circuits = Start("store").Circuits;
+        using var handled = new HttpClient(new PeerCircuitHandler(circuits) { InnerHandler = new EndlessBody() });
+        using var bare = new HttpClient(new EndlessBody());
+        var address = new Uri("http://store/");
+
+        var request = handled.GetStringAsync(address);
+        var call = circuits.ExecuteAsync("whole", token => bare.GetStringAsync(address, token)).AsTask();
+        _network.Pass(Seconds(11));
+
+        Assert.Equal((1, false), (circuits.GetStats("store").Successes, request.IsCompleted));
+        await Assert.ThrowsAsync<CircuitTimeoutException>(() => call);
+    }
+
     // Each request gets a new handler, as it may from IHttpClientFactory.
     private static int CountAdmitted(VirtualNode node, string address, CancellationToken caller = default) =>
         Enumerable.Range(0, 10).Count(_ =>
@@ -65,6 +82,13 @@ public sealed class PeerNameTests : IDisposable
 
     private VirtualNode Start(string peer) =>
         _network.Start("a", hocon: $"creto.circuit-breaker.peers.\"{peer}\".max-concurrent-calls = 4");
+
+    private sealed class EndlessBody : HttpMessageHandler
+    {
+        protected override Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken) =>
+            Task.FromResult(new HttpResponseMessage { Content = new StreamContent(new Pipe().Reader.AsStream()) });
+    }
 
     private sealed class Deaf : HttpMessageHandler
     {
