@@ -8,13 +8,14 @@ namespace CretoAkka.Benchmarks.Cascades;
 
 /// <summary>
 /// <c>cascade [SECONDS...]</c>: compares how breakers protect a service while one of its two dependencies fails. Each
-/// argument is the length of a silence in one run. Two more runs, of their mean length, have callers that await,
-/// and a dependency that is only slow.
+/// argument is the length of a silence in one run. Two more runs of a minute have callers that await, and a
+/// dependency that is only slow.
 /// </summary>
 internal static class CascadeCommand
 {
     // The recovery depends on when in the open period the outage ends, so these lengths cover one such period.
-    private static readonly int[] DefaultOutages = [50, 60, 70];
+    // None is a multiple of the timeout, or the outage would end just as the waiting calls free their places.
+    private static readonly int[] DefaultOutages = [52, 65, 78];
 
     // Callers that await cause no cascade, so they need no variants of the breakers.
     private static readonly Breaker[] WithDefaults = [Breaker.None, Breaker.Akka, Breaker.Polly, Breaker.CretoAkka];
@@ -49,9 +50,8 @@ internal static class CascadeCommand
             + "| Recovery, s |");
         Console.WriteLine("|---|---|---|---|---|---|---|---|");
         Print(results);
-        var mean = TimeSpan.FromSeconds(outages.Average());
-        Print(await Measure(Fault.Silent, Callers.Awaiting, mean));
-        Print(await Measure(Fault.Slow, Callers.Blocking, mean));
+        Print(await Measure(Fault.Silent, Callers.Awaiting, TimeSpan.FromMinutes(1)));
+        Print(await Measure(Fault.Slow, Callers.Blocking, TimeSpan.FromMinutes(1)));
         return 0;
     }
 
