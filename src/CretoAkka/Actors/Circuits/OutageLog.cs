@@ -15,7 +15,7 @@ internal sealed class OutageLog(ICircuitView view, ILoggingAdapter log)
     private long _explainedOutage;
     private TimeSpan? _began;
     private long _lostBefore;
-    private bool _isExpected;
+    private LogLevel? _suspicionLevel; // The end of a suspicion is logged at the level of its beginning.
 
     private TimeSpan Began => _began ?? _createdAt;
 
@@ -55,18 +55,23 @@ internal sealed class OutageLog(ICircuitView view, ILoggingAdapter log)
         Track(t.Stats);
         if (t.IsRepeated)
             return;
-        _isExpected = t.IsExpected;
-        if (!_isExpected)
-            log.Warning("Circuit {Peer} fails, but stays closed because of {Refusal}: {Why}", t.Peer, t.Refusal, t.Why);
+        // The warning about the lost quorum names this peer too. A refused command or quarantine is another matter.
+        var level = t.IsExpected ? LogLevel.DebugLevel
+            : t.IsQuorumLost && t.Cause != TransitionCause.None ? LogLevel.InfoLevel
+            : LogLevel.WarningLevel;
+        _suspicionLevel = _suspicionLevel > level ? _suspicionLevel : level;
+        log.Log(
+            level, cause: null, "Circuit {Peer} fails, but stays closed because of {Refusal}: {Why}",
+            t.Peer, t.Refusal, t.Why);
     }
 
     public void OnSuspectRecovered()
     {
-        if (!_isExpected || Lost is not 0L)
-            log.Warning(
-                "Circuit {Peer} is no longer suspected, after {Seconds} s. Messages lost meanwhile: {Count}",
-                view.Peer.Id, Seconds, Lost);
-        _isExpected = false;
+        log.Log(
+            Lost is 0L ? _suspicionLevel ?? LogLevel.WarningLevel : LogLevel.WarningLevel, cause: null,
+            "Circuit {Peer} is no longer suspected, after {Seconds} s. Messages lost meanwhile: {Count}",
+            view.Peer.Id, Seconds, Lost);
+        _suspicionLevel = null;
     }
 
     private void Track(in CircuitStats stats)

@@ -38,6 +38,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     private readonly IPeerCommands _commands;
     private readonly PeerTable _peers;
     private readonly QuorumWatch _quorum;
+    private readonly QuorumLog _quorumLog;
     private readonly NodeContext _node;
     private readonly InboundNames _names;
     private bool _isStopping;
@@ -50,6 +51,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     {
         (_commands, _peers, _quorum, _node) = (commands, peers, quorum, node);
         _names = new(peers, node);
+        _quorumLog = new(_log);
         Receive<SessionProtocol.IInbound>(HandleInbound);
         Receive<QuarantineWanted>(_ => quorum.QuarantineCharged());
         Receive<BudgetFreed>(_ => quorum.QuarantineCharged());
@@ -57,6 +59,9 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         Receive<Tick>(_ =>
         {
             quorum.CheckLocalIsolation();
+            // A node that leaves its cluster loses its peers before the flush begins.
+            if (!_isStopping && !ShutdownTasks.Get(Context.System).HasShutdownBegun)
+                quorum.Report(_quorumLog, node.Settings.Session.KeepAlive);
             peers.ForgetUnused();
         });
         Receive<ActorStopped>(Replace);
@@ -250,15 +255,10 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         if (changed.IsSuspected)
         {
             if (_quorum.AwaitedMembers is [_, ..] members)
-                _log.Info(
-                    "No quorum has answered yet. This node is waiting for {Members}",
-                    Printable.Line(string.Join(", ", members)));
-            else
-                _log.Warning("Too many peers are silent: this node seems to be cut off, so no circuit opens");
+                _quorumLog.OnWaiting(members);
             _node.Publish(new LocalIsolationSuspected());
             return;
         }
-        _log.Info("This node can reach its peers again");
         _node.Publish(new LocalIsolationEnded());
         _quorum.Reconsider();
     }

@@ -28,6 +28,25 @@ internal sealed class QuorumWatch(
     /// <summary>Checks whether this node itself is cut off.</summary>
     public void CheckLocalIsolation() => budget.CheckLocalIsolation(clock.Now);
 
+    /// <summary>Tells the log whether this node reaches a quorum now, by the same measure as the metrics.</summary>
+    public void Report(QuorumLog log, TimeSpan keepAlive)
+    {
+        // Until a quorum has answered, a member may count as reached only because it has not been added yet.
+        if (budget.Now.Membership is not { } members || budget.IsAwaitingMembers)
+            return;
+        var (reached, now) = (budget.Reached(members), clock.Now);
+        if (reached >= members.Rule.Quorum)
+        {
+            log.OnQuorum(now);
+            return;
+        }
+        var others = members.Weights.Keys.Where(member => member != members.Self).ToList();
+        var missing = others.FindAll(member => !budget.IsReached(member));
+        var isAlone = missing.Count == others.Count
+            && missing.TrueForAll(member => find(member)?.Peer.IsSilent(keepAlive, now) is not false);
+        log.OnNoQuorum(members, reached, missing, isAlone, now);
+    }
+
     /// <summary>Lets the circuits that opened while this node was cut off probe their peers at once.</summary>
     public void Reconsider() => isolation.Reconsider();
 }

@@ -665,10 +665,12 @@ internal sealed class CircuitGate : ICircuitView
         if (refusal == IsolationRefusal.None)
             return;
         _counters.Increment(refusal);
+        var (isRepeated, isSilent) = (refusal == _lastRefusal, refusal == IsolationRefusal.LocalIsolation);
         TellLocked(new TripRefused(Peer.Id, cause, refusal, StatsLocked(now))
         {
-            IsRepeated = refusal == _lastRefusal,
-            IsExpected = refusal == IsolationRefusal.LocalIsolation && _lease.IsAwaitingMembers,
+            IsRepeated = isRepeated,
+            IsExpected = isSilent && _lease.IsAwaitingMembers,
+            IsQuorumLost = !isRepeated && !_lease.IsAwaitingMembers && (isSilent || _lease.LacksQuorum),
         });
         _lastRefusal = refusal;
     }

@@ -47,9 +47,12 @@ internal sealed record TripRefused(PeerId Peer, TransitionCause Cause, Isolation
     /// <summary>Whether this node is still waiting for its group to start, so that nothing needs repair.</summary>
     public bool IsExpected { get; init; }
 
+    /// <summary>Whether this node has lost its quorum, which has a warning of its own.</summary>
+    public bool IsQuorumLost { get; init; }
+
     /// <summary>Explains the refusal to an operator.</summary>
     public string Why => Refusal == IsolationRefusal.LocalIsolation
-        ? "so many members are silent that this node seems to be cut off. Check its network"
+        ? "too many members are silent for a quorum, so the fault may be this node's own"
         : "no more members may be cut off. Repair one, or check creto.quorum.fault-model and creto.quorum.max-open";
 }
 

@@ -20,6 +20,9 @@ internal sealed class IsolationLease(PeerId peer, SharedBudget? budget)
     /// <inheritdoc cref="SharedBudget.IsAwaitingMembers"/>
     public bool IsAwaitingMembers => budget is { IsAwaitingMembers: true };
 
+    /// <summary>Whether members are declared, and this node reaches too few of them for a quorum.</summary>
+    public bool LacksQuorum => budget?.Now.Membership is { } members && budget.Reached(members) < members.Rule.Quorum;
+
     /// <summary>Whether the peer is a member. Needs no lock.</summary>
     public bool IsMember => budget?.Now.Membership?.WeightOf(peer.Value) > 0;
 

@@ -14,7 +14,10 @@ internal sealed class ShutdownTasks : IExtension
 {
     private readonly Lock _lock = new();
     private readonly List<Action<ShutdownPhase>> _waiting = [];
-    private ShutdownPhase? _phase;
+    private volatile ShutdownPhase? _phase;
+
+    /// <summary>Whether a coordinated shutdown is running or over.</summary>
+    public bool HasShutdownBegun => _phase is { HasShutdownBegun: true };
 
     /// <summary>Returns the tasks of an actor system.</summary>
     public static ShutdownTasks Get(ActorSystem system) => system.WithExtension<ShutdownTasks, Provider>();
@@ -104,6 +107,9 @@ internal sealed class ShutdownPhase
 
     /// <summary>The name of the phase.</summary>
     public string Name { get; } = AkkaDefaults.FlushPhase;
+
+    /// <inheritdoc cref="ShutdownTasks.HasShutdownBegun"/>
+    public bool HasShutdownBegun => _shutdown.ShutdownReason is not null;
 
     /// <summary>How long Akka waits for the phase.</summary>
     public TimeSpan Timeout => _shutdown.Timeout(Name);
