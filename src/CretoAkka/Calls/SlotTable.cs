@@ -31,6 +31,7 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
     private readonly ConcurrentDictionary<Type, ConcurrentQueue<PermitSlot>> _pools = new();
     private readonly ConcurrentQueue<PermitSlot> _cancelled = [];
     private PermitSlot?[] _slots = new PermitSlot?[16];
+    private PauseLog? _pauses;
     private bool _hasSwept;
     private long _sweptAt;
     private long _tick = tick.Ticks;
@@ -145,7 +146,9 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
         // Read Tick before SweptAt, because Shorten writes them in the opposite order. Otherwise this sweep could
         // combine the new, short Tick with the old SweptAt, and mistake the old, long interval for a pause.
         var maxGap = Max(MaxSweepGap, 2 * Tick);
-        var paused = _hasSwept && now - SweptAt > maxGap;
+        var gap = now - SweptAt;
+        var paused = _hasSwept && gap > maxGap;
+        (_pauses ??= new(Log)).OnSweep(paused ? gap : TimeSpan.Zero, now);
         _hasSwept = true;
         Volatile.Write(ref _sweptAt, now.Ticks);
         _retiring.Clear(); // An earlier sweep that threw may have left entries.

@@ -1,0 +1,47 @@
+using CretoAkka.Delivery.Tests.Support;
+
+namespace CretoAkka.Delivery.Tests.Logging;
+
+[Trait("Decision", "D20")]
+public sealed class PauseLogTests : TwoNodes
+{
+    private const string Beginning = "This process did not run for ";
+
+    public PauseLogTests() => Start();
+
+    [Fact]
+    public void A_node_that_was_frozen_says_once_for_how_long_and_its_peer_says_nothing_of_the_kind()
+    {
+        Pause(0.5);
+        Pause(21);
+        Pass(120);
+
+        Assert.Equal(["21"], PausesOf(A));
+        Assert.Empty(PausesOf(B));
+        Assert.Contains(Beginning, WorkingCopy.Read("docs/runbook.md"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_node_that_keeps_pausing_names_the_longest_pause_once_a_minute()
+    {
+        foreach (var seconds in (double[])[2, 3, 9, 4, 2])
+            Pause(seconds);
+        Assert.Equal(["2"], PausesOf(A));
+
+        Pass(120);
+
+        Assert.Equal(["2", "9"], PausesOf(A));
+    }
+
+    private static IEnumerable<string> PausesOf(VirtualNode node) => node.Warnings
+        .Where(line => line.StartsWith(Beginning, StringComparison.Ordinal))
+        .Select(line => line[Beginning.Length..].Split(' ', '.')[0]);
+
+    private void Pause(double seconds)
+    {
+        A.IsPaused = true;
+        Pass(seconds);
+        A.IsPaused = false;
+        Pass(1);
+    }
+}
