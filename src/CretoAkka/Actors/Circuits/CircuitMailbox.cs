@@ -135,7 +135,7 @@ internal sealed class CircuitMailbox(ITimeProvider time, Action<int>? reportUnse
             system.Scheduler,
             count => system.Log.Info(
                 "{Count} of the messages in the mailbox of {Circuit} did not arrive, because it stopped. Before "
-                + "a shutdown, send bursts with SendAsync, or raise creto.session.flush-timeout",
+                + "a shutdown, send bursts with SendAsync",
                 count, owner.Path));
     }
 }

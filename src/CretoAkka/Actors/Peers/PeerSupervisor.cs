@@ -41,6 +41,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     private readonly QuorumLog _quorumLog;
     private readonly NodeContext _node;
     private readonly InboundNames _names;
+    private readonly LateMessages _late;
     private bool _isStopping;
 
     internal static Props Props(IPeerCommands commands, PeerTable peers, QuorumWatch quorum, NodeContext node) =>
@@ -52,6 +53,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         (_commands, _peers, _quorum, _node) = (commands, peers, quorum, node);
         _names = new(peers, node);
         _quorumLog = new(_log);
+        _late = new(Self, node.MessageLog);
         Receive<SessionProtocol.IInbound>(HandleInbound);
         Receive<QuarantineWanted>(_ => quorum.QuarantineCharged());
         Receive<BudgetFreed>(_ => quorum.QuarantineCharged());
@@ -128,6 +130,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     /// </summary>
     protected override void PostStop()
     {
+        _late.Listen(Context.System.EventStream); // In case there was no flush.
         _peers.EndMessages();
         _node.MessageLog.Flush();
     }
@@ -243,8 +246,9 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     private void Flush(ShutdownFlush.Begin begin)
     {
         _isStopping = true;
+        _late.Listen(Context.System.EventStream);
         var circuits = _peers.Gates.Select(gate => gate.Peer.Actor);
-        var flush = ShutdownFlush.Props(circuits, _peers.Router, _node.Recipients, begin, Sender);
+        var flush = ShutdownFlush.Props(circuits, _peers.Router, _node, begin, Sender);
         Context.ActorOf(flush.WithDispatcher(Context.Props.Dispatcher));
     }
 

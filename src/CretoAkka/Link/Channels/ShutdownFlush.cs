@@ -36,18 +36,18 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
     /// <summary>Creates the actor, which begins the flush at once.</summary>
     /// <param name="circuits">The actors of all circuits. They are enumerated anew for each stage.</param>
     /// <param name="router">The fallback router.</param>
-    /// <param name="recipients">The actors that get messages from peers.</param>
+    /// <param name="node">Has the actors that get messages from peers, and the log of dropped messages.</param>
     /// <param name="begin">The request to flush.</param>
     /// <param name="asker">Gets <see cref="Done"/> when the flush is complete, or its time is over.</param>
     public static Props Props(
-        IEnumerable<IActorRef> circuits, IActorRef router, Recipients recipients, Begin begin, IActorRef asker) =>
-        Akka.Actor.Props.Create(() => new ShutdownFlush(circuits, router, recipients, begin, asker));
+        IEnumerable<IActorRef> circuits, IActorRef router, NodeContext node, Begin begin, IActorRef asker) =>
+        Akka.Actor.Props.Create(() => new ShutdownFlush(circuits, router, node, begin, asker));
 
     /// <summary>For <see cref="Props"/> only.</summary>
     public ShutdownFlush(
-        IEnumerable<IActorRef> circuits, IActorRef router, Recipients recipients, Begin begin, IActorRef asker)
+        IEnumerable<IActorRef> circuits, IActorRef router, NodeContext node, Begin begin, IActorRef asker)
     {
-        var deadline = Now + begin.Timeout;
+        var (recipients, deadline) = (node.Recipients, Now + begin.Timeout);
         _stages = new([
             () => Request(circuits, new Begin(begin.Timeout / 2)),
             .. DrainWith(Intake.Replies),
@@ -56,6 +56,7 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
             () => Request(circuits, begin),
             () => Request([router], begin),
             () => Request(circuits, begin),
+            node.MessageLog.OnFlushComplete,
         ]);
         _asker = asker;
         Receive<object>(answer => answer is Done or ActorIdentity, _ =>

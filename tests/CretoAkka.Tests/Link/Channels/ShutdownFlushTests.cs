@@ -254,6 +254,27 @@ public sealed class ShutdownFlushTests : VirtualNetworkTest
             Assert.Single(a.Warnings, line => line.Contains("dropped", StringComparison.Ordinal)));
     }
 
+    // The order in which the actors stop decides whether the message is queued, left in a mailbox, or a dead letter.
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(5)]
+    [InlineData(20)]
+    public void A_message_from_PostStop_gets_one_warning_that_names_the_right_place_for_it(int descendants)
+    {
+        var (a, _) = Joined();
+        var peer = a.Circuits.GetActor(B);
+        a.System.ActorOf(Props.Create(() => new LastWord(peer, descendants)));
+        AssertOver(Stop(a));
+
+        a.Dispose();
+
+        var warning = Assert.Single(a.Warnings);
+        Assert.Matches("dropped 1 .*: 1 for b.*PostStop.*CoordinatedShutdown", warning);
+        Assert.DoesNotContain("flush-timeout", warning, StringComparison.Ordinal);
+    }
+
     private RecordingRef Stop(VirtualNode node, TimeSpan? most = null)
     {
         var answer = new RecordingRef(node.System);
@@ -270,6 +291,20 @@ public sealed class ShutdownFlushTests : VirtualNetworkTest
     }
 
     private static bool IsOver(RecordingRef answer) => answer.Messages is [ShutdownFlush.Done];
+
+    private sealed class LastWord : ReceiveActor
+    {
+        private readonly IActorRef _peer;
+
+        public LastWord(IActorRef peer, int descendants)
+        {
+            _peer = peer;
+            if (descendants > 0)
+                Context.ActorOf(Props.Create(() => new LastWord(ActorRefs.Nobody, descendants - 1)));
+        }
+
+        protected override void PostStop() => _peer.Tell("take over");
+    }
 
     private sealed class Busy : ReceiveActor
     {
