@@ -75,7 +75,7 @@ public sealed class OrderlyStopTests : IDisposable
         var flush = Stop(B);
         _network.PassUntil(() => flush.Messages.Count > 0, Seconds(5.1), () => A.Circuits.Send("b", 0));
 
-        Assert.Contains("/user/worker", Assert.Single(B.Warnings), StringComparison.Ordinal);
+        Assert.Matches("/user/worker.*backlog, raise .*flush-timeout.*polling loop", Assert.Single(B.Warnings));
         Assert.Empty(A.Warnings);
     }
 

@@ -57,7 +57,8 @@ internal sealed class MailboxFlush : ReceiveActor, IWithTimers
         if (_unfinished.Count > 0)
             Logging.GetLogger(Context.System, typeof(MailboxFlush)).Warning(
                 "This node stops before {Count} of its actors have handled their messages, which may be lost: {Paths}. "
-                + "To wait longer, raise creto.session.flush-timeout. If timers keep them busy, stop those first",
+                + "If they have a backlog, raise creto.session.flush-timeout. If a timer or a polling loop keeps them "
+                + "busy, waiting does not help: stop them in a task of CoordinatedShutdown",
                 _unfinished.Count,
                 string.Join(", ", _unfinished.Take(MaxNamed).Select(actor => actor.Path.ToStringWithoutAddress())));
     }
