@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Numerics;
 using Akka.Actor;
+using static System.FormattableString;
 
 namespace CretoAkka.Configuration.Values;
 
@@ -33,6 +34,12 @@ internal abstract class ValueKind<T>
 
     /// <summary>Returns the text for a value.</summary>
     public abstract string Write(T value);
+
+    /// <summary>Joins those of the guesses that would be accepted. Returns null if none would be.</summary>
+    protected string? Suggest(params string[] guesses) =>
+        Array.FindAll(guesses, guess => TryRead(guess, out var value, out _) && Allows(value)) is [_, ..] accepted
+            ? string.Join(" or ", accepted)
+            : null;
 }
 
 /// <summary>
@@ -73,13 +80,12 @@ internal sealed class Optional<T>(string none, ValueKind<T> kind) : ValueKind<T?
         (value, meant) = (null, null);
         if (text == none)
             return true;
-        if (kind.TryRead(text, out var some, out meant))
-        {
-            value = some;
-            return true;
-        }
-        meant ??= NearestKey.Close(text, [none]);
-        return false;
+        var isRead = kind.TryRead(text, out var some, out meant);
+        value = isRead ? some : null;
+        // Many programs take 0 for "no limit".
+        var isZero = Quantity.TrySplit(text, out var number, out _) && number == 0;
+        meant ??= isZero && none == "off" ? none : NearestKey.Close(text, [none]);
+        return isRead;
     }
 
     public override bool Allows(T? value) => value is not { } some || kind.Allows(some);
@@ -142,7 +148,7 @@ internal sealed class Number(double min, double max, bool aboveMin = false, bool
     {
         const NumberStyles Plain =
             NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent;
-        meant = text.Count(c => c == ',') == 1 ? text.Replace(',', '.') : null;
+        meant = text.Count(c => c == ',') == 1 ? Suggest(text.Replace(',', '.')) : null;
         return double.TryParse(text, Plain, CultureInfo.InvariantCulture, out value);
     }
 
@@ -184,7 +190,7 @@ internal sealed class ByteSize(long min, long max) : ValueKind<long>
         {
             // KB is refused because it may mean 1000 or 1024 bytes. Suggest both.
             if (unit is "KB" or "kb")
-                meant = string.Create(CultureInfo.InvariantCulture, $"{number}KiB or {number}kB");
+                meant = Suggest(Invariant($"{number}KiB"), Invariant($"{number}kB"));
             return false;
         }
         // A fraction of a byte is an error. The limit prevents an overflow and is far above every range.
@@ -237,7 +243,7 @@ internal sealed class Duration(TimeSpan min, TimeSpan max) : ValueKind<TimeSpan>
             return false;
         }
         if (unit == BareNumber)
-            meant = $"{text.Trim()}s or {text.Trim()}ms";
+            meant = Suggest($"{text.Trim()}s", $"{text.Trim()}ms");
         if (!TicksPerUnit.TryGetValue(unit, out var ticks))
         {
             meant ??= Guess(text);
