@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.TestKit;
@@ -36,6 +37,8 @@ public sealed class VirtualCircuits
 
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(50);
 
+    private static readonly ConditionalWeakTable<ActorSystem, VirtualCircuits> OfSystems = [];
+
     private readonly VirtualTime _time;
     private readonly TestScheduler _scheduler;
     private readonly ProblemLog _problems;
@@ -71,15 +74,15 @@ public sealed class VirtualCircuits
         new PeerCircuitsSetup { Settings = settings, Time = new VirtualTime() });
 
     /// <summary>
-    /// Returns the virtual circuits of an actor system that was created with <see cref="Setup"/>. Call it once per
-    /// system.
+    /// Returns the virtual circuits of an actor system that was created with <see cref="Setup"/>. Every call returns
+    /// the same object, which records the transitions from the first call on.
     /// </summary>
     /// <exception cref="InvalidOperationException">The actor system does not have virtual time.</exception>
     public static VirtualCircuits Of(ActorSystem system)
     {
         var setup = system.Settings.Setup.Get<PeerCircuitsSetup>();
         return setup is { HasValue: true, Value.Time: VirtualTime time }
-            ? new(system, time)
+            ? OfSystems.GetValue(system, key => new(key, time))
             : throw new InvalidOperationException(
                 $"The time of actor system '{system.Name}' is not virtual: create it with VirtualCircuits.Setup(), or "
                 + "call WithVirtualTime() on its builder.");

@@ -27,6 +27,18 @@ public sealed class ApiPageTests
     }
 
     [Fact]
+    public void The_page_lists_the_members_of_a_peers_handle()
+    {
+        var row = Page.Split('\n').Single(line => line.StartsWith("| `For` |", StringComparison.Ordinal));
+        var names = typeof(PeerCircuit).GetMembers()
+            .Where(member => member is not MethodBase { IsSpecialName: true })
+            .Select(member => member.Name)
+            .Except(typeof(object).GetMembers().Select(member => member.Name), StringComparer.Ordinal);
+
+        Assert.Empty(names.Except(row.Split('`'), StringComparer.Ordinal));
+    }
+
+    [Fact]
     public void Each_type_is_in_the_namespace_that_the_page_gives()
     {
         var listed = Page.Split('\n').Where(line => line.StartsWith("| `CretoAkka", StringComparison.Ordinal))
