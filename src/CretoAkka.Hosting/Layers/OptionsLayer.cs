@@ -92,17 +92,21 @@ internal static class SectionLayer
     /// Returns the configuration <paramref name="below"/>, overridden by the values of a .NET section. An absent
     /// section adds nothing.
     /// </summary>
-    public static CretoConfiguration Over(CretoConfiguration below, string root, IConfiguration section) =>
-        Values(root, inside: "", section).Aggregate(
-            below, static (whole, v) => whole.WithValue(v.Key, v.Value, $"configuration {v.Path}"));
+    /// <exception cref="CretoConfigurationException">The section has more values than a file may have.</exception>
+    public static CretoConfiguration Over(CretoConfiguration below, string root, IConfiguration section)
+    {
+        SectionSize.Check(section);
+        return below.WithValues(
+            Values(root, inside: "", section.GetChildren()).Select(v => (v.Key, v.Value, $"configuration {v.Path}")));
+    }
 
     /// <summary>Returns the exception for a file of .NET's configuration that cannot be parsed.</summary>
     public static CretoConfigurationException NotJson(string file, Exception cause) =>
         new(ConfigurationProblem.OfText(new(file), $"it is not valid JSON: {cause.Message.TrimEnd('.')}", found: null));
 
     private static IEnumerable<(string Key, string Value, string Path)> Values(
-        string key, string inside, IConfiguration section) =>
-        from child in section.GetChildren()
+        string key, string inside, IEnumerable<IConfigurationSection> children) =>
+        from child in children
         let isName = NameSections.Contains(inside, StringComparer.Ordinal)
         let segment = isName ? Key.Quote(child.Key) : SegmentOf(inside, child.Key)
         // The keys below an instance or peer name are the usual setting keys again. Restart the relative path after the
@@ -132,18 +136,25 @@ internal static class SectionLayer
     private static string Plain(string path) => path
         .Replace("-", "", StringComparison.Ordinal).Replace("_", "", StringComparison.Ordinal).ToLowerInvariant();
 
+    // Each call of GetChildren reads all keys of the configuration, so it is left out for a single value.
     private static IEnumerable<(string Key, string Value, string Path)> ValuesAt(
-        string key, string inside, IConfigurationSection section) =>
-        !NameSections.Contains(inside, StringComparer.Ordinal) && List(section) is { } list
-            ? [(key, list, section.Path)]
-        : section.Value is { } value ? [(key, ToHocon(inside, value), section.Path)]
-        : Values(key, inside, section);
-
-    // .NET's configuration represents a list as children with the keys 0, 1, 2 and so on. Returns null if the section
-    // is not a list.
-    private static string? List(IConfigurationSection section)
+        string key, string inside, IConfigurationSection section)
     {
-        var items = section.GetChildren().ToArray();
+        var isSingle = section.Value is { Length: > 0 } && KeyAt(inside) is not { IsList: true };
+        IConfigurationSection[] children = isSingle ? [] : [.. section.GetChildren()];
+        return !NameSections.Contains(inside, StringComparer.Ordinal) && List(children) is { } list
+            ? [(key, list, section.Path)]
+            : section.Value is { } value ? [(key, ToHocon(inside, value), section.Path)]
+            : Values(key, inside, children);
+    }
+
+    private static SettingKey? KeyAt(string path) =>
+        CretoKeys.All.Concat<SettingKey>(PeerKeys.Own).FirstOrDefault(known => known.Path == path);
+
+    // .NET's configuration represents a list as children with the keys 0, 1, 2 and so on. Returns null if these are not
+    // a list.
+    private static string? List(IConfigurationSection[] items)
+    {
         var isList = items.Length > 0 && items.Select((item, i) => (item, i)).All(
             pair => pair.item.Value is not null && pair.item.Key == pair.i.ToString(CultureInfo.InvariantCulture));
         return isList ? $"[{string.Join(", ", items.Select(item => item.Value))}]" : null;
@@ -153,7 +164,7 @@ internal static class SectionLayer
     // setting, such as the name of a node, is not converted.
     private static string ToHocon(string path, string value)
     {
-        var key = CretoKeys.All.Concat<SettingKey>(PeerKeys.Own).FirstOrDefault(known => known.Path == path);
+        var key = KeyAt(path);
         if (key is null || key.CanRead(value))
             return value;
         var converted = value.Contains(':', StringComparison.Ordinal)

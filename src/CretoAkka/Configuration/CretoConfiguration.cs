@@ -87,6 +87,10 @@ public sealed class CretoConfiguration
     public CretoConfiguration WithValue(string key, string value, string source = "command line") =>
         With(LayerOf(key, value, source));
 
+    /// <summary>Like <see cref="WithValue"/> for each value in turn, but without a copy for each.</summary>
+    internal CretoConfiguration WithValues(IEnumerable<(string Key, string Value, string Source)> values) =>
+        new(_layers.AddRange(values.Select(v => LayerOf(v.Key, v.Value, v.Source))), _environment);
+
     /// <summary>Returns a copy with a value above <c>reference.conf</c>, and below all other layers.</summary>
     internal CretoConfiguration WithDefault(string key, string value) =>
         new(_layers.Insert(1, LayerOf(key, value, nameof(CreateNode))), _environment);

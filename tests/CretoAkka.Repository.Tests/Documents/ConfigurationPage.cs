@@ -27,7 +27,7 @@ internal static class ConfigurationPage
         - `${?X}` stands for the setting or environment variable X. If there is none, the earlier value stays.
         - `null` removes a value or a section of an earlier file, for example one peer. The default then applies.
         - A file has at most 16 MiB and 100,000 values, in sections at most 64 levels deep. Files include each other
-          at most 16 levels deep, and 1,000 in all.
+          at most 16 levels deep, and 1,000 in all. The limit on values also applies to a section of .NET configuration.
         - An unknown setting below `creto` stops the start. In Akka's own section, and for a setting that one file sets twice,
           there is a warning. `creto config check node.conf` finds all of them beforehand.
         """;
