@@ -60,12 +60,9 @@ internal sealed class HostShutdown : IExtension
         _system.RegisterOnTermination(() => AppDomain.CurrentDomain.ProcessExit -= StopAtExit);
     }
 
-    // A program may give Ctrl-C a meaning of its own, and go on running.
-    private void OnSignal(PosixSignalContext context) => After(_timeout / 2, () =>
-    {
-        if (context.Signal == PosixSignal.SIGTERM || _stopping.IsCancellationRequested)
-            Stop(_timeout / 2, "half of its ShutdownTimeout since a signal");
-    });
+    // A program may go on serving after a signal, so the time counts from when its host begins to stop.
+    private void OnSignal(PosixSignalContext context) => _stopping.Register(
+        () => After(_timeout / 2, () => Stop(_timeout / 2, "half of its ShutdownTimeout, after a signal")));
 
     private void StopAtExit(object? sender, EventArgs e) =>
         Task.WaitAny([CoordinatedShutdown.Get(_system).Run(CoordinatedShutdown.ClrExitReason.Instance)], _timeout);

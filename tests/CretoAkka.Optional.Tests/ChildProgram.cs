@@ -13,6 +13,8 @@ internal static class ChildProgram
             Console.Write(History.Of(seed));
         else if (arguments is ["starting"])
             await StartingHost.RunAsync();
+        else if (arguments is ["draining"])
+            await DrainingHost.RunAsync();
         else
             await ExitingHost.RunAsync(hocon: arguments[0]);
     }

@@ -83,4 +83,17 @@ public sealed class HostShutdownTests
         await program.SaysAsync("stopping for 00:00:01, half of its ShutdownTimeout");
         await program.SaysAsync(StartingHost.Stopped);
     }
+
+    [UnixFact]
+    [Trait("Category", "Long")]
+    public async Task A_host_that_goes_on_serving_after_a_signal_keeps_its_actor_system_until_it_stops()
+    {
+        await using var program = new ChildProcess("dotnet", [typeof(DrainingHost).Assembly.Location, "draining"]);
+        await program.SaysAsync(DrainingHost.Serves);
+
+        program.Terminate();
+
+        Assert.Equal(0, await program.ExitAsync());
+        Assert.Equal([DrainingHost.Serves, "draining: running", "stopping: stopped"], program.Output.Take(3));
+    }
 }

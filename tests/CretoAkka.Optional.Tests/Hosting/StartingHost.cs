@@ -4,7 +4,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace CretoAkka.Hosting.Tests;
 
-/// <summary>A child process whose host never finishes its start, because a callback waits for the actor system.</summary>
+/// <summary>A child process whose host never finishes its start, because a callback waits for Akka.</summary>
 internal static class StartingHost
 {
     public const string Waits = "the callback waits";
