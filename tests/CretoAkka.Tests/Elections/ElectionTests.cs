@@ -35,7 +35,8 @@ public class ElectionTests
     [Theory]
     [InlineData("off", false)]
     [InlineData("on", true)]
-    public void A_cut_link_costs_no_commit_and_only_a_detour_keeps_its_follower_current(string detours, bool isCurrent) =>
+    public void A_cut_link_costs_no_commit_and_only_a_detour_keeps_its_follower_current(
+        string detours, bool isCurrent) =>
         Assert.All(Seeds, seed =>
         {
             using var raft = new VirtualRaft(new(seed) { Hocon = $"creto.session.detours = {detours}" });
@@ -51,7 +52,7 @@ public class ElectionTests
     [Theory]
     [InlineData(RaftKind.Plain)]
     [InlineData(RaftKind.Guide)]
-    internal void A_leader_that_reaches_only_one_of_four_followers_steps_down(RaftKind kind) => Assert.All(Seeds, seed =>
+    internal void A_leader_that_reaches_one_of_four_followers_steps_down(RaftKind kind) => Assert.All(Seeds, seed =>
     {
         using var raft = new VirtualRaft(new(seed) { Size = 5, Kind = kind });
         var leader = raft.Leader;

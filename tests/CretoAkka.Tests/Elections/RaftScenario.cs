@@ -1,6 +1,6 @@
 namespace CretoAkka.Tests.Elections;
 
-/// <summary>A group with one or two faults. Nothing in it depends on an outcome, so it runs alike on any transport.</summary>
+/// <summary>A group with one or two faults. No step depends on an outcome, so it fits any transport.</summary>
 internal sealed record RaftScenario(RaftSetup Setup, RaftFault First, RaftFault? Second)
 {
     /// <summary>Consecutive seeds begin with each kind of fault in turn.</summary>
@@ -37,8 +37,9 @@ internal sealed record RaftScenario(RaftSetup Setup, RaftFault First, RaftFault?
         return meter.Read();
     }
 
-    public override string ToString() => $"seed {Setup.Seed}: {Setup.Size} members, up to {Setup.MaxDelay.Milliseconds} "
-        + $"ms, {Setup.WritesPerSecond} x {Setup.WriteBytes} B/s on {Setup.MegabitsPerSecond} Mbit/s, {First}, {Second}";
+    public override string ToString() =>
+        $"seed {Setup.Seed}: {Setup.Size} members, up to {Setup.MaxDelay.Milliseconds} ms, "
+        + $"{Setup.WritesPerSecond} x {Setup.WriteBytes} B/s on {Setup.MegabitsPerSecond} Mbit/s, {First}, {Second}";
 }
 
 /// <summary>A fault that begins after a delay. Both times are milliseconds.</summary>

@@ -94,7 +94,8 @@ public sealed class DemoTests : IDisposable
         Assert.NotEmpty(warnings);
         Assert.All(
             warnings,
-            line => Assert.Matches("The direct link to node-|seems to have failed|quorum|No other member|did not run", line));
+            line => Assert.Matches(
+                "The direct link to node-|seems to have failed|quorum|No other member|did not run", line));
         Assert.True(Number(node, "opened") >= 6, node.AllOutput);
         Assert.True(Number(node, "recovered") >= 6, node.AllOutput);
         Assert.True(Number(node, "quarantined") == 3, node.AllOutput);
