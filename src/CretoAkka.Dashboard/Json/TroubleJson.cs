@@ -43,7 +43,7 @@ internal sealed record RecentActivityJson(
     long Overflowed,
     long Lost)
 {
-    /// <summary>The number of calls that <c>max-concurrent-calls</c> refused since the circuit last closed.</summary>
+    /// <summary>The recent calls that <c>max-concurrent-calls</c> refused while the circuit was closed.</summary>
     public long OverLimit { get; init; }
 }
 
