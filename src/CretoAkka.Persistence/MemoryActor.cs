@@ -135,12 +135,12 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
                 latest.Snapshot.Metadata.SequenceNr, DamagedId,
                 stored is null ? "nothing" : FormattableString.Invariant($"the state of {stored.WrittenAt:u}"),
                 latest.Reason);
-        if (stored?.At(_time.GetUtcNow()) is var (open, charged) && open.Count + charged.Count > 0)
+        if (stored?.At(_time.GetUtcNow()) is var (open, provenFaulty) && open.Count + provenFaulty.Count > 0)
         {
-            _memory.Restore(open, charged);
+            _memory.Restore(open, provenFaulty);
             _log.Warning(
                 "Restored the circuits of the last process: {Open} open, {Charged} quarantined",
-                open.Count, charged.Count);
+                open.Count, provenFaulty.Count);
         }
         _backoff = FirstBackoff;
         Become(Storing);

@@ -15,7 +15,7 @@ internal struct MailboxHold
     private long _lastUnheld;
     private TimeSpan _agesCheckedAt;
 
-    /// <summary>Whether messages are held back. Turning it off clears <see cref="TakenAlong"/>.</summary>
+    /// <summary>Whether messages are held back. Turning it off clears <see cref="ReleasedEarly"/>.</summary>
     public bool IsOn
     {
         readonly get;
@@ -23,12 +23,12 @@ internal struct MailboxHold
         {
             field = value;
             if (!value)
-                TakenAlong = default;
+                ReleasedEarly = default;
         }
     }
 
-    /// <summary>The messages that would still be held back, if no later message had taken them along.</summary>
-    public (int Messages, long Bytes) TakenAlong { readonly get; private set; }
+    /// <summary>The messages that were released early, because a later message had to be sent.</summary>
+    public (int Messages, long Bytes) ReleasedEarly { readonly get; private set; }
 
     /// <summary>Whether the latest message of the class is held back, if it still waits.</summary>
     public readonly bool HoldsLast => IsOn && _last > _lastUnheld;
@@ -61,7 +61,7 @@ internal struct MailboxHold
     public void OnSent<TItem>(Pending<TItem> message)
     {
         if (IsOn && GainsByWaiting(message))
-            TakenAlong = (TakenAlong.Messages + 1, TakenAlong.Bytes + message.Bytes);
+            ReleasedEarly = (ReleasedEarly.Messages + 1, ReleasedEarly.Bytes + message.Bytes);
     }
 
     private static bool GainsByWaiting<TItem>(Pending<TItem> message) =>

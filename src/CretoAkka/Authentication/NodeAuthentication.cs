@@ -8,10 +8,11 @@ namespace CretoAkka.Authentication;
 /// </summary>
 /// <param name="by">The authenticator, or null if peers are not authenticated.</param>
 /// <param name="log">Receives one warning for each peer and kind of failure.</param>
-/// <param name="charge">
+/// <param name="recordEvidence">
 /// Called when a peer has provably contradicted itself, with the peer and a description of the contradiction.
 /// </param>
-internal sealed class NodeAuthentication(IPeerAuthenticator? by, ILoggingAdapter log, Action<PeerId, string> charge)
+internal sealed class NodeAuthentication(
+    IPeerAuthenticator? by, ILoggingAdapter log, Action<PeerId, string> recordEvidence)
 {
     // Peer names come from the network, so the number of logged names needs a limit.
     private const int MaxLogged = 1000;
@@ -44,7 +45,7 @@ internal sealed class NodeAuthentication(IPeerAuthenticator? by, ILoggingAdapter
     }
 
     /// <summary>Reports that a peer provably contradicted itself.</summary>
-    public void Charge(PeerId peer, string contradiction) => charge(peer, contradiction);
+    public void RecordEvidence(PeerId peer, string contradiction) => recordEvidence(peer, contradiction);
 
     private static string Sentence(AuthenticationFailure failure) => failure switch
     {

@@ -184,7 +184,7 @@ internal sealed class MessageRules
     {
         if (type == typeof(object))
             Add($"{member} is of type object, which allows anything");
-        else if (!MessageTable.Travels(type))
+        else if (!MessageTable.MayLeaveNode(type))
             Add($"{member} is of type {TypeNames.Of(type)}, which stays on its node");
         else if (type.IsAssignableTo(typeof(IMessage))) // JSON would carry some of its values, and refuse others.
             Add($"{member} is of the Protobuf type {TypeNames.Of(type)}, which JSON does not carry");
@@ -215,7 +215,7 @@ internal sealed class MessageRules
         from assembly in new[] { type.Assembly, _message.Assembly }.Distinct()
         where !MemberTypes.IsOfFramework(type)
         from subtype in MessageTable.TypesOf(assembly)
-        where subtype.IsAssignableTo(type) && MessageTable.IsSubtype(subtype) && MessageTable.Travels(subtype)
+        where subtype.IsAssignableTo(type) && MessageTable.IsSubtype(subtype) && MessageTable.MayLeaveNode(subtype)
         select subtype;
 
     private void AssumeRegistered(Type type)

@@ -80,7 +80,7 @@ internal sealed class MessageTable
     /// <summary>
     /// Returns whether messages of a type may leave their node, according to Akka's marker interfaces.
     /// </summary>
-    public static bool Travels(Type type) =>
+    public static bool MayLeaveNode(Type type) =>
         !type.IsAssignableTo(typeof(INoSerializationVerificationNeeded))
         && !type.IsAssignableTo(typeof(IPossiblyHarmful));
 
@@ -104,7 +104,8 @@ internal sealed class MessageTable
     private static MessageTable Of(Assembly assembly)
     {
         var concrete = TypesOf(assembly)
-            .Where(type => type is { IsAbstract: false, ContainsGenericParameters: false } && Travels(type)).ToList();
+            .Where(type => type is { IsAbstract: false, ContainsGenericParameters: false } && MayLeaveNode(type))
+            .ToList();
         var records = concrete.FindAll(
             type => type.IsEnum || (IsRecord(type) && !Singletons.HasPrivateConstructor(type)));
         var classes = concrete.Except(records)

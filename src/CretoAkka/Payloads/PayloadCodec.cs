@@ -70,7 +70,7 @@ internal sealed class PayloadCodec(
         || type.IsAbstract
         || MemberTypes.IsSimple(type)
         || type.IsAssignableTo(typeof(Status))
-        || !MessageTable.Travels(type)
+        || !MessageTable.MayLeaveNode(type)
         || _formats.Serializers.CanWrite(type)
             ? null
             : Advice.ExplainType(type);
@@ -206,7 +206,7 @@ internal sealed class PayloadCodec(
     // first because a node with trusted-peers off can read it too. The setting can thus be turned on one node at a
     // time.
     private Outgoing? WriteForTrusted(object payload) =>
-        MessageTable.Travels(NestedMessage.ContentOf(payload)!.GetType()) ? WriteByAkka(payload) : null;
+        MessageTable.MayLeaveNode(NestedMessage.ContentOf(payload)!.GetType()) ? WriteByAkka(payload) : null;
 
     // Akka's default serializer writes a list that the compiler has generated, but cannot read it.
     private Outgoing? WriteByAkka(object payload)

@@ -20,7 +20,7 @@ internal sealed class RefusalAdvice(MessageFormats formats, bool trustsPeers)
     {
         var message = CompilerLists.Replace(NestedMessage.ContentOf(payload) ?? payload);
         var type = message.GetType();
-        if (!MessageTable.Travels(type))
+        if (!MessageTable.MayLeaveNode(type))
         {
             var marker = message is IPossiblyHarmful
                 ? nameof(IPossiblyHarmful)

@@ -3,7 +3,7 @@ using Akka.Actor;
 namespace CretoAkka.Payloads;
 
 /// <summary>
-/// Travels in place of a reply that its sender has refused, so that the <c>Ask</c> can fail at once. It is never part
+/// Is sent in place of a reply that its sender has refused, so that the <c>Ask</c> can fail at once. It is never part
 /// of another message.
 /// </summary>
 /// <remarks>The marker interface keeps it out of the table of messages, and away from Akka's serializers.</remarks>

@@ -39,7 +39,7 @@ internal sealed class LocalLinks : IPeerLinks
     }
 
     /// <inheritdoc/>
-    public void Charge(string replica, EvidenceKind kind, object proof) =>
+    public void RecordEvidence(string replica, EvidenceKind kind, object proof) =>
         throw new InvalidOperationException($"{replica} is charged with {kind}: {proof}");
 
     /// <inheritdoc/>

@@ -71,8 +71,8 @@ internal sealed class Alternatives(
     {
         var others = candidates.Where(gate => gate.Peer.Id != failed && gate.Peer.Id != self).ToList();
         var healthy = Ranked(IsHealthy);
-        var returning = Ranked(gate => !gate.IsCharged && gate.AwaitsCall());
-        var suspected = Ranked(gate => healthy.Count == 0 && !gate.IsCharged && gate.Circuit.IsSuspected);
+        var returning = Ranked(gate => !gate.IsProvenFaulty && gate.AwaitsCall());
+        var suspected = Ranked(gate => healthy.Count == 0 && !gate.IsProvenFaulty && gate.Circuit.IsSuspected);
         return [.. healthy.Union(returning).Union(suspected).Select(gate => gate.Peer.Id)];
 
         IReadOnlyList<CircuitGate> Ranked(Predicate<CircuitGate> which) =>

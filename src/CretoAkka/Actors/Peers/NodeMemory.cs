@@ -23,10 +23,10 @@ internal sealed class NodeMemory(PeerTable peers, SharedBudget budget)
     /// Restores the state that an earlier process saved. Known peers have their state when this method returns. Other
     /// peers get their state when they are added.
     /// </summary>
-    public void Restore(IReadOnlyDictionary<PeerId, RememberedCircuit> open, IReadOnlyCollection<string> charged)
+    public void Restore(IReadOnlyDictionary<PeerId, RememberedCircuit> open, IReadOnlyCollection<string> provenFaulty)
     {
         // Restore quarantines first, so that they get slots in the isolation budget before the open circuits do.
-        foreach (var peer in charged)
+        foreach (var peer in provenFaulty)
             peers.RecallQuarantine(peer);
         foreach (var (peer, circuit) in open)
             peers.Recall(peer, circuit);

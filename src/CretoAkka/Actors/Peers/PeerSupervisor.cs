@@ -55,8 +55,8 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         _quorumLog = new(_log);
         _late = new(Self, node.MessageLog);
         Receive<SessionProtocol.IInbound>(HandleInbound);
-        Receive<QuarantineWanted>(_ => quorum.QuarantineCharged());
-        Receive<BudgetFreed>(_ => quorum.QuarantineCharged());
+        Receive<QuarantineWanted>(_ => quorum.QuarantineProvenFaulty());
+        Receive<BudgetFreed>(_ => quorum.QuarantineProvenFaulty());
         Receive<IsolationChanged>(Announce);
         Receive<Tick>(_ =>
         {

@@ -16,7 +16,7 @@ internal sealed class QuorumWatch(
     /// Quarantines the peers that were proven faulty while the isolation budget had no free slot. A peer for which
     /// there is still no slot stays suspected.
     /// </summary>
-    public void QuarantineCharged()
+    public void QuarantineProvenFaulty()
     {
         foreach (var peer in budget.Charges.Peers)
         {

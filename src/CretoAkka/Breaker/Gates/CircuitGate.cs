@@ -109,8 +109,8 @@ internal sealed class CircuitGate : ICircuitView
     /// <inheritdoc cref="IsolationLease.IsPresumedAbsent"/>
     public bool IsPresumedAbsent => _lease.IsPresumedAbsent;
 
-    /// <inheritdoc cref="IsolationLease.IsCharged"/>
-    public bool IsCharged => _lease.IsCharged;
+    /// <inheritdoc cref="IsolationLease.IsProvenFaulty"/>
+    public bool IsProvenFaulty => _lease.IsProvenFaulty;
 
     /// <inheritdoc cref="PeerReport.IsClient"/>
     public bool IsClient => Peer is { IsUnsolicited: true, TakesMessages: false } && !_lease.IsMember;
@@ -678,7 +678,7 @@ internal sealed class CircuitGate : ICircuitView
     // Clears the suspicion once the peer's average has recovered, unless the peer is proven faulty.
     private void TrustLocked(TimeSpan now)
     {
-        if (_circuit.IsSuspected && _average.Value < IsolationPolicy.TrustBelow && !_lease.IsCharged)
+        if (_circuit.IsSuspected && _average.Value < IsolationPolicy.TrustBelow && !_lease.IsProvenFaulty)
             CommitLocked(_circuit.Step(CircuitInput.Trust(), now, _policy), now);
     }
 
@@ -835,7 +835,7 @@ internal sealed class CircuitGate : ICircuitView
         _lease.Update(before, after, now);
         if (before.Deadline != after.Deadline)
             TellLocked(new DeadlineMoved(Peer.Id));
-        if (hasRecovered && !_lease.IsCharged)
+        if (hasRecovered && !_lease.IsProvenFaulty)
             TellLocked(new SuspectRecovered(Peer.Id));
         return step.Reply;
     }
@@ -855,7 +855,7 @@ internal sealed class CircuitGate : ICircuitView
             BeginRecoveryLocked();
 
         _published = new(after);
-        if (after is { State: CircuitState.Closed, Mode: CircuitMode.Automatic } && _lease.IsCharged)
+        if (after is { State: CircuitState.Closed, Mode: CircuitMode.Automatic } && _lease.IsProvenFaulty)
             TellLocked(new QuarantineWanted(Peer.Id));
         if (before.State != after.State)
             _counters.Increment(before.State, after.State);

@@ -28,11 +28,11 @@ internal sealed class HealthCheck(Func<ICheckRun> begin, IActorRef actor)
     /// <summary>Whether checks that get no answer count for nothing.</summary>
     public bool IsSilenced => _isSilenced;
 
-    /// <summary>Whether the peer has said no to the latest check.</summary>
-    public bool SaysNo => _last is { Verdict: CheckVerdict.No };
+    /// <summary>Whether the peer has answered the latest check, and reported that it is unhealthy.</summary>
+    public bool ReportsUnhealthy => _last is { Verdict: CheckVerdict.No };
 
     /// <summary>Whether the checks can be expected to notice that the peer is back.</summary>
-    public bool IsWorking => SaysNo || (!IsSilenced && _last is not { Verdict: CheckVerdict.Unknown });
+    public bool IsWorking => ReportsUnhealthy || (!IsSilenced && _last is not { Verdict: CheckVerdict.Unknown });
 
     /// <summary>Why the latest run failed. Null if it did not fail, or is silenced.</summary>
     public string? LastFailure => _last is { } last && OutcomeOf(last) == Outcome.Failure ? last.Problem : null;

@@ -27,7 +27,7 @@ internal sealed class IsolationLease(PeerId peer, SharedBudget? budget)
     public bool IsMember => budget?.Now.Membership?.WeightOf(peer.Value) > 0;
 
     /// <summary>Whether the peer is proven faulty.</summary>
-    public bool IsCharged => budget?.Charges.Contains(peer.Value) is true;
+    public bool IsProvenFaulty => budget?.Charges.Contains(peer.Value) is true;
 
     /// <summary>Whether the peer is a member that counts as absent without an address. Needs no lock.</summary>
     public bool IsPresumedAbsent => budget?.IsPresumedAbsent(peer.Value) is true;

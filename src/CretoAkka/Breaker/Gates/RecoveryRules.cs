@@ -12,12 +12,12 @@ internal readonly struct RecoveryRules(Peer peer, IsolationLease lease, TimeSpan
     public TimeSpan Interval => Times.Min(probeInterval, peer.Settings.Circuit.OpenTimeout);
 
     /// <summary>Whether a hint may end the open period. A peer that drains still sends requests.</summary>
-    public bool TakesHints => !SaysNo;
+    public bool TakesHints => !ReportsUnhealthy;
 
     /// <summary>Whether the peer wants no calls, and the quorum can do without it.</summary>
-    public bool IsDraining => SaysNo && !lease.IsNeededForQuorum;
+    public bool IsDraining => ReportsUnhealthy && !lease.IsNeededForQuorum;
 
-    private bool SaysNo => peer.HealthCheck is { SaysNo: true };
+    private bool ReportsUnhealthy => peer.HealthCheck is { ReportsUnhealthy: true };
 
     // Whether pings or health checks will notice that the peer is back.
     private bool IsWatched(Circuit circuit) =>
@@ -47,7 +47,7 @@ internal readonly struct RecoveryRules(Peer peer, IsolationLease lease, TimeSpan
     public TimeSpan? KeepsOpenUntil(Circuit circuit, TimeSpan now) => circuit switch
     {
         not { State: CircuitState.Open, Mode: CircuitMode.Automatic } => null,
-        _ when SaysNo => now + peer.Settings.Circuit.OpenTimeout,
+        _ when ReportsUnhealthy => now + peer.Settings.Circuit.OpenTimeout,
         { OpenedBy: OutcomeSource.Session, IsAnswered: false } when peer.HealthCheck?.LastFailure is not null =>
             circuit.EnteredAt + (peer.Settings.AdaptiveTimeout?.BaseTimeout ?? peer.Settings.RequestTimeout),
         _ => null,

@@ -167,7 +167,7 @@ internal sealed class SharedBudget(
     /// All peers that are proven faulty. Null if this peer was already known to be faulty, so that the caller does not
     /// raise the alarm twice.
     /// </returns>
-    public Charges? Charge(string peer) =>
+    public Charges? RecordEvidence(string peer) =>
         ImmutableInterlocked.Update(ref _charges, static (charges, peer) => charges.Add(peer), peer) ? Charges : null;
 
     /// <summary>Withdraws the evidence against a peer.</summary>

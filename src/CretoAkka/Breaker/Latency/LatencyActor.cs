@@ -24,7 +24,7 @@ internal sealed class LatencyActor : ReceiveActor
     {
         Receive<Track>(m => OnTrack(m.Gate));
         Receive<Forget>(m => _timeouts.Remove(m.Peer));
-        Receive<Begin>(m => _timeouts.BeginIncarnation(m.Peer));
+        Receive<ResetLatencies>(m => _timeouts.BeginIncarnation(m.Peer));
         Receive<Tick>(_ => _timeouts.Recompute());
         Schedule(tick);
     }
@@ -65,7 +65,7 @@ internal sealed class LatencyActor : ReceiveActor
     internal sealed record Forget(PeerId Peer) : ILocalMessage;
 
     /// <summary>The peer has restarted, has recovered from an outage, or is past a slow start.</summary>
-    internal sealed record Begin(PeerId Peer) : ILocalMessage;
+    internal sealed record ResetLatencies(PeerId Peer) : ILocalMessage;
 
     private sealed class Tick : ILocalMessage
     {

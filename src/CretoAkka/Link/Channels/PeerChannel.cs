@@ -477,7 +477,7 @@ internal sealed class PeerChannel
         if (hasSession)
         {
             var probes = new ProbeReporter(
-                _gate, OnPeerRestarted, () => _latency.Tell(new LatencyActor.Begin(_gate.Peer.Id)));
+                _gate, OnPeerRestarted, () => _latency.Tell(new LatencyActor.ResetLatencies(_gate.Peer.Id)));
             _session = new(
                 _gate, _node, policy, transport, Queue.Messages, _pace, probes, Drops, _anomalies, () => _inbound);
         }

@@ -72,9 +72,9 @@ internal sealed class QueueLimits(
     public (int Messages, long Bytes) RoomFor(MessageClass of)
     {
         Count();
-        var (limits, stats, takenAlong) = (Settings, queue.Stats(of), queue.HoldOf(of).TakenAlong);
-        var messages = stats.Waiting + takenAlong.Messages;
-        var bytes = limits.QueueBytes - stats.WaitingBytes - takenAlong.Bytes - (messages * Overhead);
+        var (limits, stats, releasedEarly) = (Settings, queue.Stats(of), queue.HoldOf(of).ReleasedEarly);
+        var messages = stats.Waiting + releasedEarly.Messages;
+        var bytes = limits.QueueBytes - stats.WaitingBytes - releasedEarly.Bytes - (messages * Overhead);
         return (limits.MaxQueueSize - messages, Math.Min(bytes, node.Queues.RoomFor(queue.Footprint)));
     }
 
@@ -82,7 +82,7 @@ internal sealed class QueueLimits(
     /// Returns whether <c>SendAsync</c> may add a message. An empty class always has room for one message.
     /// </summary>
     public bool HasRoomFor(MessageClass of, int bytes) =>
-        (queue.HeadOf(of) is null && queue.HoldOf(of).TakenAlong.Messages == 0)
+        (queue.HeadOf(of) is null && queue.HoldOf(of).ReleasedEarly.Messages == 0)
         || (RoomFor(of) is { Messages: > 0 } room && bytes + Overhead <= room.Bytes);
 
     /// <summary>Returns the value of <see cref="ChannelStatus.OverfilledClasses"/>.</summary>
@@ -91,7 +91,7 @@ internal sealed class QueueLimits(
         var classes = 0;
         for (var of = MessageClass.Critical; queue.IsHolding && of <= MessageClass.Bulk; of++)
         {
-            var (messages, bytes) = queue.HoldOf(of).TakenAlong;
+            var (messages, bytes) = queue.HoldOf(of).ReleasedEarly;
             if (messages >= Settings.MaxQueueSize || bytes >= Settings.QueueBytes)
                 classes |= 1 << of.Index;
         }

@@ -43,7 +43,8 @@ internal sealed class MeasuredLinks(IPeerLinks links) : IPeerLinks
         _ = SendLaterAsync(() => links.Broadcast(frame, traits));
 
     /// <inheritdoc/>
-    public void Charge(string replica, EvidenceKind kind, object proof) => links.Charge(replica, kind, proof);
+    public void RecordEvidence(string replica, EvidenceKind kind, object proof) =>
+        links.RecordEvidence(replica, kind, proof);
 
     /// <inheritdoc/>
     public string? ProvenSender(IActorRef? sender) => links.ProvenSender(sender);

@@ -205,7 +205,7 @@ internal sealed class PlainLinks(ActorSystem system, IEnumerable<PeerAddress> pe
     }
 
     /// <inheritdoc/>
-    public void Charge(string replica, EvidenceKind kind, object proof)
+    public void RecordEvidence(string replica, EvidenceKind kind, object proof)
     {
         // Plain links do not isolate peers on evidence.
     }

@@ -64,7 +64,7 @@ internal sealed class CircuitLinks(ExtendedActorSystem system, PeerCircuits circ
     }
 
     /// <inheritdoc/>
-    public void Charge(string replica, EvidenceKind kind, object proof) =>
+    public void RecordEvidence(string replica, EvidenceKind kind, object proof) =>
         circuits.ReportEvidence(replica, kind, proof);
 
     /// <inheritdoc/>

@@ -26,7 +26,7 @@ internal interface IPeerLinks
     void Broadcast(ProtocolFrame frame, MessageTraits traits);
 
     /// <summary>Reports proof that a replica is faulty.</summary>
-    void Charge(string replica, EvidenceKind kind, object proof);
+    void RecordEvidence(string replica, EvidenceKind kind, object proof);
 
     /// <summary>Returns the authenticated sender of a message, or null if the sender is not authenticated.</summary>
     /// <param name="sender">The message's sender, as its target sees it.</param>

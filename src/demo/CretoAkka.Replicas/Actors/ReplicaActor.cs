@@ -159,7 +159,7 @@ internal sealed class ReplicaActor : ReceiveActor, IWithTimers
                 break;
             // Report only faults that the replica's own signature proves. Anyone could have forged other messages.
             case ReplicaOutput.Rejected { Authenticated: true, Verdict: Verdict.Reject, Signer: { } liar } lie:
-                _links.Charge(liar, KindOf(lie.Reason), lie);
+                _links.RecordEvidence(liar, KindOf(lie.Reason), lie);
                 break;
             case ReplicaOutput.Rejected { Verdict: Verdict.Alarm, Signer: { } other }:
                 Alarm(other);
@@ -234,7 +234,7 @@ internal sealed class ReplicaActor : ReceiveActor, IWithTimers
         {
             if (output is ReplicaOutput.Rejected { Reason: RejectReason.BadSignature, Authenticated: false } forged
                 && forged.Message?.Message is SlotMessage or Checkpoint)
-                _links.Charge(sender, EvidenceKind.BadSignature, forged);
+                _links.RecordEvidence(sender, EvidenceKind.BadSignature, forged);
         }
     }
 

@@ -56,9 +56,9 @@ internal sealed class ProcessCircuits
     }
 
     /// <summary>Quarantines a peer that is proven faulty, or only suspects it if the budget is exhausted.</summary>
-    public void Charge(PeerId peer)
+    public void RecordEvidence(PeerId peer)
     {
-        _budget.Charge(peer.Value);
+        _budget.RecordEvidence(peer.Value);
         _gates.GetValueOrDefault(peer)?.Quarantine();
     }
 
@@ -80,7 +80,7 @@ internal sealed class ProcessCircuits
         if (isIsolationOver)
             _quorum.Reconsider();
         if (mayQuarantine)
-            _quorum.QuarantineCharged();
+            _quorum.QuarantineProvenFaulty();
         return isIsolationOver || mayQuarantine;
     }
 

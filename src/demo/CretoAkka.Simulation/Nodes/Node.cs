@@ -331,7 +331,7 @@ internal sealed class Node : Process, ILinkHost, IEndpoint
                 Transmit(Gateway.AddressOf(reply.Client), new Replied(reply.Message));
                 break;
             case ReplicaOutput.Rejected { Authenticated: true, Verdict: Verdict.Reject, Signer: { } liar } lie:
-                Charge(liar, lie);
+                RecordEvidence(liar, lie);
                 break;
             case ReplicaOutput.BatchExecuted m:
                 _world.Log.Record(Index, -1, m.Sequence, m.Requests);
@@ -407,12 +407,12 @@ internal sealed class Node : Process, ILinkHost, IEndpoint
             vote.Sequence <= last, "I4", $"{Id} votes for sequence number {vote.Sequence}, beyond {last}");
     }
 
-    private void Charge(string liar, ReplicaOutput.Rejected lie)
+    private void RecordEvidence(string liar, ReplicaOutput.Rejected lie)
     {
         var peer = _world.Group.IndexOf(liar);
         ViolationException.Unless(
             peer < 0 || !IsCorrect || _world.IsLying(peer), "D17", $"{Id} charges {liar}, which is correct: {lie}");
-        _circuits.Charge(liar);
+        _circuits.RecordEvidence(liar);
         if (peer >= 0)
             _dirty[peer] = true;
     }

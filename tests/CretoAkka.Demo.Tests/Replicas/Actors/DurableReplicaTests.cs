@@ -179,7 +179,7 @@ public sealed class DurableReplicaTests : IAsyncLifetime
 
         public void Broadcast(ProtocolFrame frame, MessageTraits traits) => Note(frame);
 
-        public void Charge(string replica, EvidenceKind kind, object proof)
+        public void RecordEvidence(string replica, EvidenceKind kind, object proof)
         {
         }
 

@@ -162,7 +162,7 @@ internal sealed class LocalReplicas : IAsyncDisposable
             all.Deliver(self, replica, frame);
         }
 
-        public void Charge(string replica, EvidenceKind kind, object proof) =>
+        public void RecordEvidence(string replica, EvidenceKind kind, object proof) =>
             all.Charged.Enqueue((self, replica, kind));
 
         public string? ProvenSender(IActorRef? sender) =>

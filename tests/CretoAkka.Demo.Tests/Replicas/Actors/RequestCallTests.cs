@@ -146,7 +146,7 @@ public sealed class RequestCallTests : IAsyncLifetime
 
         public void Broadcast(ProtocolFrame frame, MessageTraits traits) => Note("all", frame);
 
-        public void Charge(string replica, EvidenceKind kind, object proof)
+        public void RecordEvidence(string replica, EvidenceKind kind, object proof)
         {
         }
 

@@ -34,7 +34,7 @@ public sealed class NodeMemoryTests
         var saved = first.Memory.Open;
         var second = network.Start("a", hocon: Hocon).Circuits;
 
-        second.Memory.Restore(saved, charged: []);
+        second.Memory.Restore(saved, provenFaulty: []);
 
         var stats = second.GetStats("b");
         Assert.Equal((CircuitState.Open, TransitionCause.Recalled), (stats.State, stats.Cause));

@@ -266,14 +266,14 @@ public class GateNoticeTests
     public void Evidence_cuts_off_and_stands_until_an_operator_forgives_it()
     {
         var world = new GateWorld(hasBudget: true);
-        Assert.NotNull(world.Budget!.Charge("n1"));
-        Assert.Null(world.Budget.Charge("n1"));
+        Assert.NotNull(world.Budget!.RecordEvidence("n1"));
+        Assert.Null(world.Budget.RecordEvidence("n1"));
         world["n1"].Quarantine();
         world["n1"].Quarantine();
         Assert.Equal(["n1: Closed to Open, Evidence, Unspecified"], world.Notices());
         Assert.Equal(IsolationRank.Quarantined, Assert.Single(world.Budget.Now.Holders).Rank);
 
-        world.Budget.Charge("n2");
+        world.Budget.RecordEvidence("n2");
         Assert.Equal(CircuitReply.Declined, world["n2"].Quarantine());
         Assert.Equal(["n2: may not open, None, BudgetSpent"], world.Notices());
         for (var i = 0; i < 20; i++)

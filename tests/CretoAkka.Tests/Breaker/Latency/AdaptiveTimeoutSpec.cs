@@ -101,7 +101,7 @@ public class AdaptiveTimeoutSpec() : CircuitTestKit(TestSettings.Peer with
         Answer(10, TimeSpan.FromMilliseconds(300));
         for (var i = 0; i < 10; i++)
             Circuits.RecordSuccess(Node2, TimeSpan.FromMilliseconds(100)); // Unread samples of the previous process.
-        Sys.ActorSelection("/user/creto/latency").Tell(new LatencyActor.Begin(Node2));
+        Sys.ActorSelection("/user/creto/latency").Tell(new LatencyActor.ResetLatencies(Node2));
         Settle();
 
         Answer(9, TimeSpan.FromMilliseconds(100));

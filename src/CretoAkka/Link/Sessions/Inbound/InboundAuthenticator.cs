@@ -97,7 +97,7 @@ internal sealed class InboundAuthenticator(
         if (!_isCharged)
         {
             _isCharged = true;
-            node.Authentication.Charge(
+            node.Authentication.RecordEvidence(
                 peer.Id, "It signed a frame that is invalid, or that belongs to another process.");
         }
         return null;

@@ -326,7 +326,8 @@ internal sealed class OutboundSession : IChannelSender
     {
         _anomalies.Increment(SessionAnomaly.Contradiction);
         if (isProven)
-            _node.Authentication.Charge(_gate.Peer.Id, "It acknowledged unsent messages, or contradicted itself.");
+            _node.Authentication.RecordEvidence(
+                _gate.Peer.Id, "It acknowledged unsent messages, or contradicted itself.");
     }
 
     // If the peer must authenticate, answers without a valid proof are dropped and change nothing.
