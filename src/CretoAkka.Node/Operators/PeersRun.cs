@@ -83,7 +83,7 @@ internal sealed class PeersRun(
         var help = CircuitText.Help(nodes, peers).ToList();
         // The worst peer is first, and a table that is longer than the screen would scroll it away.
         var room = Math.Max(1, height - OtherLines - help.Sum(line => 1 + ((line.Length - 1) / width)));
-        var table = PeerTable.Of([.. peers.Take(room)], nodes.Count, width);
+        var table = PeerListing.Of([.. peers.Take(room)], nodes.Count, width);
         foreach (var node in nodes)
             await output.WriteLineAsync(CircuitText.Head(node));
         for (var row = 0; row < table.Rows.Length && peers.Count > 0; row++)

@@ -208,7 +208,7 @@ internal sealed class TableWatch(IAnsiConsole terminal) : IWatchView
         if (peers.Count == 0)
             yield break;
         var shown = peers.Take(room).ToList();
-        var table = PeerTable.Of(shown, nodes, width);
+        var table = PeerListing.Of(shown, nodes, width);
         yield return new Text(table.Line(0), new Style(decoration: Decoration.Dim));
         for (var row = 1; row <= shown.Count; row++)
             yield return Row(table, row, shown[row - 1]);
@@ -216,11 +216,11 @@ internal sealed class TableWatch(IAnsiConsole terminal) : IWatchView
             yield return new Text(CircuitText.LeftOut(peers.Skip(room)));
     }
 
-    private static Paragraph Row(PeerTable table, int row, PeerView peer)
+    private static Paragraph Row(PeerListing table, int row, PeerView peer)
     {
         var line = new Paragraph();
         for (var column = 0; column < table.Rows[row].Length; column++)
-            line.Append(table.Cell(row, column), column == PeerTable.Position ? ColourOf(peer) : Style.Plain);
+            line.Append(table.Cell(row, column), column == PeerListing.Position ? ColourOf(peer) : Style.Plain);
         return line;
     }
 

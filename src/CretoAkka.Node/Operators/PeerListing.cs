@@ -6,7 +6,7 @@ namespace CretoAkka.Node.Operators;
 /// A text table of peers with a maximum width. If not all columns fit, those least useful during an incident are
 /// omitted. Immutable.
 /// </summary>
-internal sealed class PeerTable
+internal sealed class PeerListing
 {
     /// <summary>The index of the state column.</summary>
     public const int Position = 1;
@@ -41,7 +41,7 @@ internal sealed class PeerTable
 
     private readonly ImmutableArray<int> _widths;
 
-    private PeerTable(ImmutableArray<int> widths, ImmutableArray<ImmutableArray<string>> rows) =>
+    private PeerListing(ImmutableArray<int> widths, ImmutableArray<ImmutableArray<string>> rows) =>
         (_widths, Rows) = (widths, rows);
 
     /// <summary>The headings, and the cells of each peer.</summary>
@@ -51,7 +51,7 @@ internal sealed class PeerTable
     /// <param name="peers">The peers, in the order of the rows.</param>
     /// <param name="nodes">How many nodes were asked.</param>
     /// <param name="width">How many characters a line may have.</param>
-    public static PeerTable Of(IReadOnlyList<PeerView> peers, int nodes, int width)
+    public static PeerListing Of(IReadOnlyList<PeerView> peers, int nodes, int width)
     {
         var columns = Columns.Where(column => column.Heading switch
             {
@@ -69,7 +69,7 @@ internal sealed class PeerTable
             else
                 columns.Remove(column);
         }
-        return new PeerTable(
+        return new PeerListing(
             [.. columns.Select(column => WidthOf(column.Cells))],
             [.. Enumerable.Range(0, peers.Count + 1).Select(row => RowOf(columns.Select(c => c.Cells[row])))]);
     }

@@ -2,7 +2,7 @@ using CretoAkka.Node.Operators;
 
 namespace CretoAkka.Node.Tests.Operators;
 
-public sealed class PeerTableTests
+public sealed class PeerListingTests
 {
     private static readonly DateTimeOffset Now = new(2026, 1, 2, 4, 30, 0, TimeSpan.Zero);
 
@@ -47,7 +47,9 @@ public sealed class PeerTableTests
             """)!;
 
         Assert.StartsWith(
-            "node-3  Closed, via node-2", PeerTable.Of(PeerView.Of([node]), 1, 80).Line(1), StringComparison.Ordinal);
+            "node-3  Closed, via node-2",
+            PeerListing.Of(PeerView.Of([node]), 1, 80).Line(1),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -75,7 +77,7 @@ public sealed class PeerTableTests
     [InlineData(120)]
     public void No_line_is_wider_than_the_terminal_and_no_heading_is_cut(int width)
     {
-        var table = PeerTable.Of(PeerView.Of([Node]), nodes: 1, width);
+        var table = PeerListing.Of(PeerView.Of([Node]), nodes: 1, width);
 
         Assert.All(Enumerable.Range(0, 5), row => Assert.InRange(table.Line(row).Length, 1, width));
         Assert.Equal("peer     state     since, UTC", table.Line(0)[..29]);
@@ -86,21 +88,21 @@ public sealed class PeerTableTests
     [Fact]
     public void A_row_of_80_columns_shows_the_time_the_undelivered_and_lost_messages_and_the_cause() => Assert.Equal(
         "node-4   HalfOpen  04:03        0            -     ConsecutiveFailures (Timeout)",
-        PeerTable.Of(PeerView.Of([Node]), nodes: 1, width: 80).Line(2));
+        PeerListing.Of(PeerView.Of([Node]), nodes: 1, width: 80).Line(2));
 
     [Fact]
     public void A_silent_peer_says_for_how_long()
     {
         var node = Node with { Circuits = [Open("node-4") with { SilentFor = 27 }, Closed("node-2")] };
 
-        var table = PeerTable.Of(PeerView.Of([node]), nodes: 1, width: 80);
+        var table = PeerListing.Of(PeerView.Of([node]), nodes: 1, width: 80);
 
         Assert.StartsWith("27", table.Rows[1][table.Rows[0].IndexOf("silent for")], StringComparison.Ordinal);
     }
 
     [Fact]
     public void A_success_rate_just_below_100_percent_is_not_rounded_up() =>
-        Assert.Contains("99.9", PeerTable.Of(PeerView.Of([Node]), 1, 120).Line(3), StringComparison.Ordinal);
+        Assert.Contains("99.9", PeerListing.Of(PeerView.Of([Node]), 1, 120).Line(3), StringComparison.Ordinal);
 
     [Fact]
     public void Each_cause_has_its_link_once() => Assert.Equal(
