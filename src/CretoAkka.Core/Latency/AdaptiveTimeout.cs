@@ -32,7 +32,7 @@ public static class AdaptiveTimeout
             return policy.BaseTimeout;
 
         var wanted = Multiply(window.Percentile(policy.Percentile), policy.Multiplier);
-        return wanted < policy.MinTimeout ? policy.MinTimeout : Min(wanted, policy.MaxTimeout);
+        return wanted < policy.MinTimeout ? policy.MinTimeout : Times.Min(wanted, policy.MaxTimeout);
     }
 
     /// <summary>
@@ -42,7 +42,7 @@ public static class AdaptiveTimeout
     /// <param name="sample">The measured latency.</param>
     /// <param name="timeoutInForce">The peer's current timeout.</param>
     public static TimeSpan Clip(TimeSpan sample, TimeSpan timeoutInForce) =>
-        Min(sample, Multiply(timeoutInForce, ClipFactor));
+        Times.Min(sample, Multiply(timeoutInForce, ClipFactor));
 
     /// <summary>
     /// Limits a timeout to <see cref="CapFactor"/> times the median of all peers, or to the base timeout if that is
@@ -57,7 +57,7 @@ public static class AdaptiveTimeout
     public static TimeSpan Cap(TimeSpan timeout, AdaptiveTimeoutPolicy policy, TimeSpan medianOfPeers)
     {
         var limit = Multiply(medianOfPeers, CapFactor);
-        return Min(timeout, limit < policy.BaseTimeout ? policy.BaseTimeout : limit);
+        return Times.Min(timeout, limit < policy.BaseTimeout ? policy.BaseTimeout : limit);
     }
 
     /// <summary>
@@ -75,8 +75,6 @@ public static class AdaptiveTimeout
         Array.Sort(sorted);
         return sorted[(sorted.Length - 1) / 2];
     }
-
-    private static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b;
 
     // The conversion saturates at long.MaxValue.
     private static TimeSpan Multiply(TimeSpan time, double factor) => new((long)(time.Ticks * factor));

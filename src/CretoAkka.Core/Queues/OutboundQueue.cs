@@ -91,7 +91,7 @@ public sealed class OutboundQueue<TItem>
     /// The earliest time at which <see cref="Expire"/> may drop a message. Null if no message is waiting.
     /// </summary>
     public TimeSpan? NextExpiry => Count == 0 ? null
-        : Min(_critical.NextExpiry, Min(_normal.NextExpiry, _bulk.NextExpiry));
+        : Times.Min(_critical.NextExpiry, Times.Min(_normal.NextExpiry, _bulk.NextExpiry));
 
     /// <summary>The counts of all messages so far, by outcome, summed over all classes.</summary>
     public PendingLedger Ledger => _critical.Ledger + _normal.Ledger + _bulk.Ledger;
@@ -255,8 +255,6 @@ public sealed class OutboundQueue<TItem>
         foreach (var queue in _classes)
             queue.UpdateBusy();
     }
-
-    private static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b;
 
     /// <summary>
     /// The message that <see cref="TryDequeue"/> returns next, or null if no message may be sent now. Critical messages

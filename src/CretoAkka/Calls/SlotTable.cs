@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Akka.Event;
+using CretoAkka.Core;
 using CretoAkka.Gates;
 using CretoAkka.Peers;
 
@@ -145,7 +146,7 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
         var now = clock.Now;
         // Read Tick before SweptAt, because Shorten writes them in the opposite order. Otherwise this sweep could
         // combine the new, short Tick with the old SweptAt, and mistake the old, long interval for a pause.
-        var maxGap = Max(MaxSweepGap, 2 * Tick);
+        var maxGap = Times.Max(MaxSweepGap, 2 * Tick);
         var gap = now - SweptAt;
         var paused = _hasSwept && gap > maxGap;
         (_pauses ??= new(Log)).OnSweep(paused ? gap : TimeSpan.Zero, now);
@@ -229,6 +230,4 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
 
     private ConcurrentQueue<PermitSlot> Pool(Type type) =>
         _pools.GetOrAdd(type, static _ => new ConcurrentQueue<PermitSlot>());
-
-    private static TimeSpan Max(TimeSpan a, TimeSpan b) => a > b ? a : b;
 }
