@@ -168,7 +168,7 @@ public sealed partial class PeerCircuits
     /// </summary>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
-    public TimeSpan GetTimeout(PeerId peer) => GateForQuery(peer).CallTimeout;
+    public TimeSpan GetTimeout(PeerId peer) => GateForQuery(peer).LatencyStats.Timeout;
 
     /// <summary>
     /// Returns a peer's latest latencies and its <see cref="GetTimeout"/>. The latencies are updated at intervals, not

@@ -6,7 +6,7 @@ using CretoAkka.Gates;
 
 namespace CretoAkka.Calls;
 
-/// <summary>Decides whether a call may start, and which timeout it gets. Thread-safe.</summary>
+/// <summary>Decides whether a call may start, and gives it its <see cref="CallTimeout"/>. Thread-safe.</summary>
 internal sealed class CallAdmission(NodeClock clock, SlotTable slots, ILoggingAdapter log)
 {
     private int _hasWarnedOfKinds;
@@ -42,7 +42,7 @@ internal sealed class CallAdmission(NodeClock clock, SlotTable slots, ILoggingAd
             if (gate.RefuseWhileOpen(call.Now.Value) is { } open)
                 return open;
         }
-        if (!gate.Limit.TryAcquire(max))
+        if (!gate.Peer.CallLimit.TryAcquire(max))
         {
             call = new() { IsOverLimit = true };
             ReportOverLimit(gate, max);
@@ -50,9 +50,9 @@ internal sealed class CallAdmission(NodeClock clock, SlotTable slots, ILoggingAd
         }
         var refusing = AskCircuit(gate, options, out call);
         if (refusing is null)
-            call = call with { Limit = gate.Limit };
+            call = call with { Limit = gate.Peer.CallLimit };
         else
-            gate.Limit.Release();
+            gate.Peer.CallLimit.Release();
         return refusing;
     }
 
@@ -60,7 +60,7 @@ internal sealed class CallAdmission(NodeClock clock, SlotTable slots, ILoggingAd
     {
         gate.Peer.Counters.IncrementRejected();
         FunctionCheckRun.OnOverLimit();
-        if (gate.Limit.RecordRefusal(clock.Now))
+        if (gate.Peer.CallLimit.RecordRefusal(clock.Now))
             log.Warning(
                 "Calls to {Peer} are refused, because {Max} already wait for it. Find out why the peer is slow. If it "
                 + "is healthy, raise creto.circuit-breaker.max-concurrent-calls",
@@ -73,11 +73,7 @@ internal sealed class CallAdmission(NodeClock clock, SlotTable slots, ILoggingAd
         gate.Peer.OnSolicited();
         var samples = options?.Kind is { Length: > 0 } kind ? RecorderOf(gate, kind) : gate.Latency;
         var isClosed = gate.TryAdmitFreely(out var admission);
-        var settings = gate.Peer.Settings;
-        var isUsual = isClosed && !samples.Calls.MayLengthen(settings) && !samples.MayReconnect(slots.SweptAt);
-        var timeout = options is null && isUsual
-            ? settings.CallTimeout ?? samples.Timeout
-            : options?.Timeout ?? TimeoutOf(gate, samples, options, isClosed);
+        var timeout = TimeoutOf(gate, samples, options, isClosed);
         TimeSpan? now = isClosed ? null
             : options is { WaitsForPeer: true } or { MaxWait: not null } ? gate.AdvanceToCall()
             : clock.Now;
@@ -86,32 +82,34 @@ internal sealed class CallAdmission(NodeClock clock, SlotTable slots, ILoggingAd
         return refusing;
     }
 
-    [MethodImpl(MethodImplOptions.NoInlining)] // Keeps the common path short.
-    private TimeSpan TimeoutOf(CircuitGate gate, LatencyRecorder samples, CallOptions? options, bool isClosed)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private CallTimeout TimeoutOf(CircuitGate gate, LatencyRecorder samples, CallOptions? options, bool isClosed)
     {
-        var settings = gate.Peer.Settings;
-        var hasFloor = options is { HasTimeoutFloor: true } && samples == gate.Latency;
-        if (hasFloor)
+        var (settings, now) = (gate.Peer.Settings, slots.SweptAt);
+        var isHttp = options is { HasTimeoutFloor: true, Timeout: null } && samples == gate.Latency;
+        if (isHttp)
             samples.Calls.IncludesHttp = true;
-        if (settings.CallTimeout is { } fixedTimeout && options is not { WaitsForPeer: true })
-            return fixedTimeout;
-        var longest = options is { WaitsForPeer: true } ? settings.AdaptiveTimeout?.MaxTimeout : null;
-        var needsBase = hasFloor || !isClosed || gate.Latency.MayReconnect(slots.SweptAt);
-        return samples.Calls.Next(longest ?? samples.Timeout, settings, needsBase, slots.SweptAt);
+        return CallTimeout.Choose(settings, new(
+            samples.Timeout,
+            samples.Calls.FloorAt(now),
+            NeedsBase: isHttp || !isClosed || gate.Latency.MayReconnect(now) || samples.Calls.NeedsBase(settings),
+            options?.Timeout,
+            options is { WaitsForPeer: true }));
     }
 
     private static Circuit? AdmitProbe(
-        CircuitGate gate, CallOptions? options, TimeSpan now, ref TimeSpan timeout, out Admission admission)
+        CircuitGate gate, CallOptions? options, TimeSpan now, ref CallTimeout timeout, out Admission admission)
     {
         admission = new(gate.Circuit.Generation, Counter: null, HasPermit: false);
         if (options is { WaitsForPeer: true } && gate.Circuit.Mode == CircuitMode.Automatic)
             return null;
         var usual = Core.Times.Max(gate.Latency.Timeout, gate.Peer.Settings.AdaptiveTimeout?.BaseTimeout ?? default);
         // The circuit waits for a probe as long as its timeout, so that must be finite even if the caller ends it.
-        if (options?.MaxWait <= usual)
-            timeout = Core.Times.Min(timeout, NodeClock.SaturatingAdd(usual, usual));
+        var longest = NodeClock.SaturatingAdd(usual, usual);
+        if (options?.MaxWait <= usual && timeout.Duration > longest)
+            timeout = new(longest, TimeoutSource.Latencies);
         if (options?.MaxWait is null || options.MaxWait <= usual)
-            return gate.Admit(now, timeout, out admission);
+            return gate.Admit(now, timeout.Duration, out admission);
         return gate.AdmitWithoutPermit(options.IsEndless ? null : (now, usual));
     }
 
@@ -137,7 +135,7 @@ internal sealed class CallAdmission(NodeClock clock, SlotTable slots, ILoggingAd
 
 /// <summary>The decision about a call, with the arguments of <see cref="PermitSlot.Start"/>.</summary>
 internal readonly record struct AdmittedCall(
-    Admission Admission, LatencyRecorder? Samples, TimeSpan? Now, TimeSpan Timeout)
+    Admission Admission, LatencyRecorder? Samples, TimeSpan? Now, CallTimeout Timeout)
 {
     /// <summary>The limit in which the call holds a place. Null if the call is not limited.</summary>
     public CallLimit? Limit { get; init; }

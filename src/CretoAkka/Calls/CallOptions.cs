@@ -1,5 +1,3 @@
-using CretoAkka.Configuration;
-
 namespace CretoAkka.Calls;
 
 /// <summary>
@@ -129,26 +127,6 @@ public record CallOptions
     /// <summary>Whether the outcome depends on how long the call took.</summary>
     internal bool NeedsTime =>
         ClassifyTimedException is not null || ClassifyTimedResult is not null || CancellationFailsAfter is not null;
-
-    /// <summary>Names the setting or the rule from which a call has got its timeout.</summary>
-    internal static string SettingOf(CallOptions? options, PeerSettings settings, TimeSpan timeout, bool isLengthened)
-    {
-        if (timeout == options?.Timeout)
-            return options.HasTimeoutFloor ? "PeerCircuitHandlerOptions.TimeoutOf" : "CallOptions.Timeout";
-        const string Section = "creto.circuit-breaker.";
-        var adaptive = settings.AdaptiveTimeout;
-        return adaptive switch
-        {
-            _ when timeout == settings.CallTimeout => Section + "call-timeout",
-            null => Section + "request-timeout",
-            { ShortensCalls: false } when timeout == settings.RequestTimeout => Section + "request-timeout",
-            _ when timeout == adaptive.BaseTimeout => Section + "adaptive-timeout.base-timeout",
-            _ when isLengthened => "an earlier call for which the adaptive timeout was too short",
-            _ when timeout == adaptive.MinTimeout => Section + "adaptive-timeout.min-timeout",
-            _ when timeout == adaptive.MaxTimeout => Section + "adaptive-timeout.max-timeout",
-            _ => Section + "adaptive-timeout.multiplier and the recent latencies",
-        };
-    }
 
     internal static Outcome Of(CallOptions? options, Exception exception, TimeSpan duration) => options switch
     {

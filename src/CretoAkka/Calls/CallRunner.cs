@@ -68,8 +68,9 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
             ClassifyException = _ => Judge(),
             ClassifyTimeout = Judge,
         };
+        var timeout = new CallTimeout(peers.Settings.Session.MinTimeout, TimeoutSource.Options);
         var running = StartInSlot(
-            gate, new(admission, Samples: null, clock.Now, peers.Settings.Session.MinTimeout),
+            gate, new(admission, Samples: null, clock.Now, timeout),
             static (run, token) => Nothing.Of(new(run.RunAsync(token))), run, options, CancellationToken.None);
         await Await(running).ConfigureAwait(false);
         return outcome == Outcome.Success;

@@ -53,9 +53,6 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     protected override bool IsAdaptive => base.IsAdaptive
         && _options is not { WaitsForPeer: true } && !(_options is { HasTimeoutFloor: true } && HasNoKind);
 
-    /// <inheritdoc/>
-    protected override bool HasFixedTimeout => _options?.Timeout is not null || base.HasFixedTimeout;
-
     /// <summary>Returns a slot that is not in use.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)] // Inlining saves about 2 ns of the 100 ns that a call costs.
     public static CallSlot<T> Rent(SlotTable table)
@@ -78,7 +75,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         in Admission admission,
         LatencyRecorder? samples,
         TimeSpan? now,
-        TimeSpan timeout,
+        CallTimeout timeout,
         CallOptions? options,
         CancellationToken caller,
         in CallTrace trace = default)
@@ -221,10 +218,12 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     protected override void Expire()
     {
         IsUnanswered = _options?.IsUnavailable is not null
-            || (!HasFixedTimeout && BareTimeout < Gate.Peer.Settings.AdaptiveTimeout?.BaseTimeout);
-        var timeout = new CircuitTimeoutException(Gate.Peer.Id, Timeout)
+            || (!Timeout.IsFixed && BareTimeout < Gate.Peer.Settings.AdaptiveTimeout?.BaseTimeout);
+        var timeout = new CircuitTimeoutException(Gate.Peer.Id, Timeout.Duration)
         {
-            Setting = CallOptions.SettingOf(_options, Gate.Peer.Settings, Timeout, IsLengthened),
+            Setting = Timeout.Source == TimeoutSource.Options && _options is { HasTimeoutFloor: true }
+                ? "PeerCircuitHandlerOptions.TimeoutOf"
+                : Timeout.Setting,
         };
         Error = new(timeout); // The slot is not used again.
         base.Expire();

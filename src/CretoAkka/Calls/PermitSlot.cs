@@ -31,6 +31,7 @@ internal abstract class PermitSlot(SlotTable table)
     private long _deadline;
     private TimeSpan _startedAt;
     private TimeSpan _timeout;
+    private TimeoutSource _source;
     private TimeSpan _adaptive;
     private CallTiming _timing;
     private Admission _admission;
@@ -62,8 +63,8 @@ internal abstract class PermitSlot(SlotTable table)
     /// <summary>Whether the running permit is for a health check.</summary>
     public bool IsCheck => _samples is null;
 
-    /// <summary>How long the permit is valid.</summary>
-    public TimeSpan Timeout => _timeout;
+    /// <summary>How long the permit is valid, and why.</summary>
+    public CallTimeout Timeout => new(_timeout, _source);
 
     /// <summary>
     /// When the permit started. If the permit's duration is not measured, this is the time of the last sweep before its
@@ -84,19 +85,14 @@ internal abstract class PermitSlot(SlotTable table)
     protected CallError Error { get; set; }
 
     /// <summary>Whether the running permit takes its timeout from the latencies of its kind.</summary>
-    protected virtual bool IsAdaptive => !HasFixedTimeout;
-
-    /// <summary>Whether the timeout of the running permit comes from <c>call-timeout</c> or from its caller.</summary>
-    protected virtual bool HasFixedTimeout => _timeout == Gate.Peer.Settings.CallTimeout;
+    protected virtual bool IsAdaptive => !Timeout.IsFixed;
 
     /// <summary>Whether the running permit has no kind.</summary>
     protected bool HasNoKind => _samples == Gate.Latency;
 
-    /// <summary>Whether <see cref="CallTimeouts"/> has lengthened the timeout of a call to a closed circuit.</summary>
-    protected bool IsLengthened => _timeout > _adaptive && _admission.Counter is not null && IsAdaptive;
-
-    /// <summary>The timeout of the running permit, before it was lengthened.</summary>
-    protected TimeSpan BareTimeout => IsLengthened ? _adaptive : _timeout;
+    /// <summary>The timeout of the running permit, before it was lengthened for a call to a closed circuit.</summary>
+    protected TimeSpan BareTimeout =>
+        _admission.Counter is not null && IsAdaptive ? Times.Min(_adaptive, _timeout) : _timeout;
 
     /// <summary>The trace of the call. Set before the permit starts.</summary>
     protected CallTrace Trace { get; set; }
@@ -146,10 +142,10 @@ internal abstract class PermitSlot(SlotTable table)
         in Admission admission,
         LatencyRecorder? samples,
         TimeSpan? now,
-        TimeSpan timeout,
+        CallTimeout timeout,
         bool isTimed = false)
     {
-        table.Expect(timeout);
+        table.Expect(timeout.Duration);
         // Write the references only if they have changed, because each write of a reference costs a GC write barrier.
         // Comparing the admission's counter is enough for both Gate and _admission, because each generation of each
         // gate has its own counter.
@@ -160,8 +156,8 @@ internal abstract class PermitSlot(SlotTable table)
         }
         if (!ReferenceEquals(_samples, samples))
             _samples = samples;
-        _timeout = timeout;
-        _adaptive = samples is null ? timeout : samples.Timeout;
+        (_timeout, _source) = timeout;
+        _adaptive = samples is null ? _timeout : samples.Timeout;
         _pause = PauseEffect.None;
         IsUnanswered = false;
         var isSample = samples is not null && samples.Chooses(_samplingSequence += SamplingStep);

@@ -106,6 +106,23 @@ public sealed class FixedTimeoutTests : CallingNode
     }
 
     [Theory]
+    [InlineData("2s", null, Setting)]
+    [InlineData("2s", 9.0, Setting)]
+    [InlineData("off", 10.0, "base-timeout")]
+    public void A_timeout_names_the_setting_that_applied_when_the_call_began(string before, double? after, string named)
+    {
+        Start($"{Setting} = {before}", nodes: "a");
+        var call = Begin(Never);
+
+        A.Circuits.UpdateSettings(
+            "b", A.Circuits.GetSettings("b") with { CallTimeout = after is { } seconds ? Seconds(seconds) : null });
+        Pass(11);
+
+        var timeout = Assert.IsType<CircuitTimeoutException>(call.AsTask().Exception?.InnerException);
+        Assert.Contains(named, timeout.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("1ms")]
     [InlineData("1h")]
     public void Sessions_and_Asks_do_not_use_the_call_timeout(string timeout)

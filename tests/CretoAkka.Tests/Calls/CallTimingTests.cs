@@ -199,7 +199,7 @@ public sealed class CallTimingTests
     {
         var slot = CallSlot<int>.Rent(_table);
         Assert.True(gate.TryAdmitFreely(out var admission));
-        slot.Begin(gate, admission, gate.Latency, null, timeout, options, default);
+        slot.Begin(gate, admission, gate.Latency, null, new(timeout, TimeoutSource.Latencies), options, default);
         return slot;
     }
 

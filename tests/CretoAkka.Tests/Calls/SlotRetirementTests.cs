@@ -119,7 +119,7 @@ public class SlotRetirementTests
     {
         var slot = CallSlot<int>.Rent(table);
         Assert.True(_gate.TryAdmit(_clock.Now, Timeout, out var admission));
-        slot.Begin(_gate, admission, _gate.Latency, _clock.Now, Timeout, null, caller);
+        slot.Begin(_gate, admission, _gate.Latency, _clock.Now, new(Timeout, TimeoutSource.Latencies), null, caller);
         return slot;
     }
 }

@@ -88,7 +88,8 @@ public class SlotTableTests
         _table.Sweep();
         var slot = CallSlot<int>.Rent(_table);
         _gate.TryAdmit(_clock.Now, TimeSpan.MaxValue, out var admission);
-        slot.Begin(_gate, admission, _gate.Latency, _clock.Now, TimeSpan.MaxValue, null, default);
+        var endless = new CallTimeout(TimeSpan.MaxValue, TimeoutSource.Options);
+        slot.Begin(_gate, admission, _gate.Latency, _clock.Now, endless, null, default);
         var call = slot.AwaitOperation(new(new TaskCompletionSource<int>().Task));
         Pass(Timeout);
         Assert.False(call.IsCompleted);
@@ -141,7 +142,7 @@ public class SlotTableTests
     {
         var slot = CallSlot<int>.Rent(table);
         Assert.True(_gate.TryAdmit(_clock.Now, Timeout, out var admission));
-        slot.Begin(_gate, admission, _gate.Latency, _clock.Now, Timeout, null, caller);
+        slot.Begin(_gate, admission, _gate.Latency, _clock.Now, new(Timeout, TimeoutSource.Latencies), null, caller);
         return slot;
     }
 

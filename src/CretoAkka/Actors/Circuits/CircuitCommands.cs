@@ -16,7 +16,7 @@ internal static class CircuitCommands
     {
         GetState when gate.Stats() is var stats => new Position(gate.Peer.Id, stats.State, stats.Mode),
         GetLatencyStats => new Latencies(gate.Peer.Id, gate.LatencyStats),
-        GetTimeout => new TimeoutInForce(gate.Peer.Id, gate.CallTimeout),
+        GetTimeout => new TimeoutInForce(gate.Peer.Id, gate.LatencyStats.Timeout),
         _ => new Statistics(gate.Peer.Id, gate.Stats()),
     };
 

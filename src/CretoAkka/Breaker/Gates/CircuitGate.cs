@@ -4,7 +4,6 @@ using CretoAkka.Calls;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Quorums;
-using CretoAkka.Latency;
 using CretoAkka.Metrics;
 using CretoAkka.Quorums;
 
@@ -80,28 +79,14 @@ internal sealed class CircuitGate : ICircuitView
     /// <summary>The peer's latencies and its adaptive timeout.</summary>
     public LatencyRecorder Latency { get; }
 
-    /// <summary>The usual timeout of a call without a kind.</summary>
-    public TimeSpan CallTimeout =>
-        Peer.Settings.CallTimeout ?? Latency.Calls.Lengthen(Latency.Timeout, Peer.Settings, Now);
-
-    /// <summary>The latency statistics, with the <see cref="CallTimeout"/>.</summary>
-    public LatencyStats LatencyStats => Latency.Stats with { Timeout = CallTimeout };
-
-    /// <inheritdoc cref="PeerReport.NextCallTimeout"/>
-    public TimeSpan NextCallTimeout => Peer.Settings.CallTimeout ?? Latency.Calls.Next(
-        Latency.Timeout,
-        Peer.Settings,
-        needsBase: !Circuit.AdmitsFreely || Latency.Calls.IncludesHttp || Latency.MayReconnect(Now),
-        Now);
+    /// <inheritdoc/>
+    public TimeSpan P99 => Latency.Stats.P99;
 
     /// <summary>The latencies and the adaptive timeout of each kind of call.</summary>
     public CallKinds Kinds { get; } = new();
 
     /// <summary>Excuses calls after a pause. The session has its own: a peer may answer it and hang on calls.</summary>
     public PauseExcuse CallExcuse { get; } = new();
-
-    /// <summary>The calls that wait for the peer. They are counted only while their number is limited.</summary>
-    public CallLimit Limit { get; } = new();
 
     /// <summary>The calls that their callers have given up since the peer last answered a call.</summary>
     public CancelledCalls Cancelled { get; } = new();
@@ -768,10 +753,10 @@ internal sealed class CircuitGate : ICircuitView
     public PeerFacts MetricsSnapshot()
     {
         lock (_lock)
-            return _counters.MetricsSnapshot(StatsLocked(AdvanceTimeLocked()), CallTimeout) with
+            return _counters.MetricsSnapshot(StatsLocked(AdvanceTimeLocked()), this.LatencyStats.Timeout) with
             {
                 IsClient = IsClient,
-                NextCallTimeout = NextCallTimeout,
+                NextCallTimeout = this.NextCallTimeout,
                 SessionTimeout = Latency.SessionTimeout,
             };
     }

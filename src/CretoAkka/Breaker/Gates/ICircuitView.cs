@@ -1,5 +1,4 @@
 using CretoAkka.Core.Circuits;
-using CretoAkka.Latency;
 
 namespace CretoAkka.Gates;
 
@@ -18,8 +17,8 @@ internal interface ICircuitView
     /// <inheritdoc cref="CircuitGate.Now"/>
     TimeSpan Now { get; }
 
-    /// <inheritdoc cref="CircuitGate.LatencyStats"/>
-    LatencyStats LatencyStats { get; }
+    /// <summary>The 99th percentile of the peer's latencies. Zero without samples.</summary>
+    TimeSpan P99 { get; }
 
     /// <inheritdoc cref="CircuitGate.IsRetired"/>
     bool IsRetired { get; }

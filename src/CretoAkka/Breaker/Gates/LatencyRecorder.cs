@@ -69,8 +69,8 @@ internal sealed class LatencyRecorder
     /// </summary>
     public LatencyRecorder? Session => Volatile.Read(ref _session);
 
-    /// <summary>Lengthens <see cref="Timeout"/> for calls.</summary>
-    public CallTimeouts Calls { get; } = new();
+    /// <summary>What the earlier calls say about the timeout of the next call.</summary>
+    public CallHistory Calls { get; } = new();
 
     /// <inheritdoc cref="PeerReport.SessionTimeout"/>
     public TimeSpan? SessionTimeout

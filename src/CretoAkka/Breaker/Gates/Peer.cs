@@ -105,6 +105,9 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// <summary>The counters of the peer's calls and messages.</summary>
     public PeerCounters Counters { get; } = new();
 
+    /// <summary>The calls that wait for the peer. They are counted only while their number is limited.</summary>
+    public CallLimit CallLimit { get; } = new();
+
     /// <summary>
     /// The room in the peer's queue that senders may use without asking the circuit's actor. Null until a sender has
     /// waited for room for the first time.

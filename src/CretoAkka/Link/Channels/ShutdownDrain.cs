@@ -95,7 +95,7 @@ internal sealed class ShutdownDrain(ICircuitView view, SendQueue queue, TimeSpan
     // defers only what came after the backlog is probably stopping too, and takes nothing but replies.
     private TimeSpan MaxSilence(OutboundSession? session) => Times.Max(
         session is { LacksTarget: true } && !HasBacklog ? keepAlive / 4 : keepAlive * 2,
-        view.LatencyStats.P99 * 2);
+        view.P99 * 2);
 
     private sealed class CheckDue : ChannelProtocol.IChannelMessage
     {

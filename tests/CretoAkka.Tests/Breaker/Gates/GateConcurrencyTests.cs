@@ -170,7 +170,8 @@ public class GateConcurrencyTests
             {
                 var slot = PlainSlot.Rent(table);
                 gate.TryAdmit(clock.Now, TimeSpan.FromTicks(5), out var admission);
-                var version = slot.Start(gate, admission, gate.Latency, clock.Now, TimeSpan.FromTicks(5));
+                var timeout = new CallTimeout(TimeSpan.FromTicks(5), TimeoutSource.Latencies);
+                var version = slot.Start(gate, admission, gate.Latency, clock.Now, timeout);
                 if (slot.TryEnd(version) && slot.Finish(Outcome.Success) == CompletionReply.Recorded)
                     Interlocked.Increment(ref won);
                 Assert.False(slot.TryEnd(version));

@@ -1,16 +1,16 @@
 using System.Runtime.CompilerServices;
 using CretoAkka.Configuration;
-using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Latency;
 
 namespace CretoAkka.Gates;
 
 /// <summary>
-/// Lengthens the adaptive timeout for one kind of call to a peer, where it would cut off healthy calls. Sessions use
-/// the adaptive timeout as it is, because their mistakes lose nothing. Thread-safe and lock-free.
+/// Remembers what the earlier calls of one kind say about the timeout of the next call. <see cref="CallTimeout"/> uses
+/// that to lengthen the adaptive timeout where it would cut off healthy calls. Sessions use the adaptive timeout as it
+/// is, because their mistakes lose nothing. Thread-safe and lock-free.
 /// </summary>
-internal sealed class CallTimeouts
+internal sealed class CallHistory
 {
     // The highest value of min-samples. Counting no further spares the calls a write to shared memory.
     private const int MaxAnswers = 10_000;
@@ -53,34 +53,19 @@ internal sealed class CallTimeouts
     /// <summary>Counts the answers anew. After an outage a peer has to catch up, and is slower than before.</summary>
     public void BeginRecovery() => Volatile.Write(ref _answers, 0);
 
-    /// <summary>Returns whether any rule of this class may apply to the next call. Usually none does.</summary>
+    /// <summary>
+    /// Returns whether every call gets at least the base timeout, because too few calls have been answered, or because
+    /// the circuit's mode must not affect calls.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public bool MayLengthen(PeerSettings settings) => settings.AdaptiveTimeout is { } policy
-        && (_floor.HasLearned || !policy.ShortensCalls || Answers < policy.MinSamples
-            || settings.Circuit.Mode != CircuitMode.Automatic);
+    public bool NeedsBase(PeerSettings settings) =>
+        settings.Circuit.Mode is CircuitMode.ObserveOnly or CircuitMode.Off
+        || (settings.AdaptiveTimeout is { } policy && Answers < policy.MinSamples);
 
-    /// <summary>Returns the timeout that the next call gets, and that is shown for it.</summary>
-    /// <param name="adaptive">The timeout that follows from the latencies.</param>
-    /// <param name="settings">The settings of the peer.</param>
-    /// <param name="needsBase">Whether the call gets at least the base timeout, like a probe or an HTTP call.</param>
-    /// <param name="now">The current time.</param>
-    public TimeSpan Next(TimeSpan adaptive, PeerSettings settings, bool needsBase, TimeSpan now)
-    {
-        needsBase |= settings.Circuit.Mode is CircuitMode.ObserveOnly or CircuitMode.Off;
-        if (settings.AdaptiveTimeout is { } policy && (needsBase || Answers < policy.MinSamples))
-            adaptive = Times.Max(adaptive, policy.BaseTimeout);
-        return Lengthen(adaptive, settings, now);
-    }
-
-    /// <summary>Returns the usual timeout of a call that has none of its own. A fixed timeout stays as it is.</summary>
-    public TimeSpan Lengthen(TimeSpan timeout, PeerSettings settings, TimeSpan now)
-    {
-        if (settings.AdaptiveTimeout is not { } policy)
-            return timeout;
-        if (!policy.ShortensCalls)
-            timeout = Times.Max(timeout, settings.RequestTimeout);
-        return Times.Max(timeout, Times.Min(Volatile.Read(ref _floor).At(now), policy.BaseTimeout));
-    }
+    /// <inheritdoc cref="TimeoutFloor.At"/>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public TimeSpan FloorAt(TimeSpan now) =>
+        Volatile.Read(ref _floor) is { HasLearned: true } floor ? floor.At(now) : TimeSpan.Zero;
 
     private bool TryReplace(TimeoutFloor seen, TimeoutFloor next) =>
         ReferenceEquals(seen, next) || ReferenceEquals(Interlocked.CompareExchange(ref _floor, next, seen), seen);

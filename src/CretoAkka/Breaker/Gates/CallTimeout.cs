@@ -1,0 +1,102 @@
+using System.Runtime.CompilerServices;
+using CretoAkka.Configuration;
+using CretoAkka.Core;
+using CretoAkka.Core.Latency;
+using CretoAkka.Latency;
+
+namespace CretoAkka.Gates;
+
+/// <summary>How long a call may take, and what has decided that. A running call keeps both through a reload.</summary>
+internal readonly record struct CallTimeout(TimeSpan Duration, TimeoutSource Source)
+{
+    private const string Section = "creto.circuit-breaker.";
+
+    /// <summary>Whether the timeout comes from the call's options or from <c>call-timeout</c>.</summary>
+    public bool IsFixed => Source is TimeoutSource.Options or TimeoutSource.CallTimeout;
+
+    /// <summary>Names the source for an error message.</summary>
+    public string Setting => Source switch
+    {
+        TimeoutSource.Options => "CallOptions.Timeout",
+        TimeoutSource.CallTimeout => Section + "call-timeout",
+        TimeoutSource.RequestTimeout => Section + "request-timeout",
+        TimeoutSource.BaseTimeout => Section + "adaptive-timeout.base-timeout",
+        TimeoutSource.EarlierCall => "an earlier call for which the adaptive timeout was too short",
+        TimeoutSource.MinTimeout => Section + "adaptive-timeout.min-timeout",
+        TimeoutSource.MaxTimeout => Section + "adaptive-timeout.max-timeout",
+        _ => Section + "adaptive-timeout.multiplier and the recent latencies",
+    };
+
+    /// <summary>Decides the timeout of a call. This is the only place that does.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static CallTimeout Choose(PeerSettings settings, in TimeoutInputs call)
+    {
+        if (call.Own is { } own)
+            return new(own, TimeoutSource.Options);
+        if (settings.CallTimeout is { } configured && !call.WaitsForPeer)
+            return new(configured, TimeoutSource.CallTimeout);
+        if (settings.AdaptiveTimeout is not { } policy)
+            return new(call.Adaptive, TimeoutSource.RequestTimeout);
+
+        var adaptive = call.WaitsForPeer ? policy.MaxTimeout : call.Adaptive;
+        var minimum = call.NeedsBase ? policy.BaseTimeout : Times.Min(call.Floor, policy.BaseTimeout);
+        var duration = Times.Max(adaptive, minimum);
+        return !policy.ShortensCalls && settings.RequestTimeout >= duration
+            ? new(settings.RequestTimeout, TimeoutSource.RequestTimeout)
+            : new(duration, SourceOf(duration, adaptive, policy));
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static TimeoutSource SourceOf(TimeSpan duration, TimeSpan adaptive, AdaptiveTimeoutPolicy policy) =>
+        duration == policy.BaseTimeout ? TimeoutSource.BaseTimeout
+        : duration > adaptive ? TimeoutSource.EarlierCall
+        : duration == policy.MinTimeout ? TimeoutSource.MinTimeout
+        : duration == policy.MaxTimeout ? TimeoutSource.MaxTimeout
+        : TimeoutSource.Latencies;
+}
+
+/// <summary>The facts about a call and its peer from which the call's timeout follows.</summary>
+/// <param name="Adaptive">The timeout of the call's <see cref="LatencyRecorder"/>.</param>
+/// <param name="Floor">The minimum that earlier slow calls have set. See <see cref="TimeoutFloor"/>.</param>
+/// <param name="NeedsBase">Whether the call gets at least the base timeout, like a probe or an HTTP call.</param>
+/// <param name="Own">The timeout in the call's options, if any.</param>
+/// <param name="WaitsForPeer">Whether the call waits until the peer is back, and so gets the longest timeout.</param>
+internal readonly record struct TimeoutInputs(
+    TimeSpan Adaptive, TimeSpan Floor, bool NeedsBase = false, TimeSpan? Own = null, bool WaitsForPeer = false);
+
+/// <summary>The option, setting or measurement that has decided a timeout.</summary>
+internal enum TimeoutSource : byte
+{
+    Latencies,
+    MinTimeout,
+    MaxTimeout,
+    BaseTimeout,
+    EarlierCall,
+    RequestTimeout,
+    CallTimeout,
+    Options,
+}
+
+/// <summary>The timeouts that queries and metrics show for a peer.</summary>
+internal static class ShownTimeouts
+{
+    extension(CircuitGate gate)
+    {
+        /// <summary>The latency statistics of calls without a kind, with their usual timeout.</summary>
+        public LatencyStats LatencyStats => gate.StatsOf(gate.Latency);
+
+        /// <inheritdoc cref="PeerReport.NextCallTimeout"/>
+        public TimeSpan NextCallTimeout => Duration(
+            gate,
+            gate.Latency,
+            needsBase: !gate.Circuit.AdmitsFreely || gate.Latency.MayReconnect(gate.Now)
+                || gate.Latency.Calls.IncludesHttp || gate.Latency.Calls.NeedsBase(gate.Peer.Settings));
+
+        /// <summary>Returns the latency statistics of one kind of call, with its usual timeout.</summary>
+        public LatencyStats StatsOf(LatencyRecorder kind) =>
+            kind.Stats with { Timeout = Duration(gate, kind, needsBase: false) };
+    }
+
+    private static TimeSpan Duration(CircuitGate gate, LatencyRecorder kind, bool needsBase) =>
+        CallTimeout.Choose(gate.Peer.Settings, new(kind.Timeout, kind.Calls.FloorAt(gate.Now), needsBase)).Duration;
+}
