@@ -301,8 +301,7 @@ public sealed partial class PeerCircuits
         ArgumentNullException.ThrowIfNull(kind);
         var gate = GateForQuery(peer);
         var isShared = kind.Length == 0 || gate.Kinds.All.Length == CallKinds.Max;
-        var stats = (gate.Kinds.Find(kind) ?? (isShared ? gate.Latency : new(gate.Peer.Settings))).Stats;
-        return stats with { Timeout = gate.Peer.Settings.CallTimeout ?? stats.Timeout };
+        return gate.StatsOf(gate.Kinds.Find(kind) ?? (isShared ? gate.Latency : new(gate.Peer.Settings)));
     }
 
     /// <summary>

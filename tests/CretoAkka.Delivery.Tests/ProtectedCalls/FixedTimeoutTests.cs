@@ -122,6 +122,17 @@ public sealed class FixedTimeoutTests : CallingNode
         Assert.Contains(named, timeout.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void The_statistics_of_a_kind_show_the_timeout_that_its_next_call_gets()
+    {
+        var options = new CallOptions { Kind = "vote" };
+        Start("creto.circuit-breaker { request-timeout = 3s, adaptive-timeout.shortens-calls = off }", nodes: "a");
+        Answer(20, options: options);
+
+        Assert.Equal(Seconds(3), A.Circuits.GetLatencyStats("b", "vote").Timeout);
+        AssertHangEndsAfter(3, "request-timeout", options);
+    }
+
     [Theory]
     [InlineData("1ms")]
     [InlineData("1h")]
