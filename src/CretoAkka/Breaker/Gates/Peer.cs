@@ -71,6 +71,12 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// </summary>
     public bool IsPinged => TakesMessages && HasSession;
 
+    /// <summary>
+    /// Whether pings or health checks will notice that the peer is back. If not, the application's calls and messages
+    /// must probe it.
+    /// </summary>
+    public bool IsWatched => IsPinged || HealthCheck is { IsWorking: true };
+
     /// <summary>The application's health check. Null if none is set, or if the peer is pinged instead.</summary>
     public HealthCheck? HealthCheck { get => IsPinged ? null : _healthCheck; set => _healthCheck = value; }
 

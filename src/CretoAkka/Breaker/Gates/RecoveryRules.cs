@@ -19,14 +19,11 @@ internal readonly struct RecoveryRules(Peer peer, IsolationLease lease, TimeSpan
 
     private bool ReportsUnhealthy => peer.HealthCheck is { ReportsUnhealthy: true };
 
-    // Whether pings or health checks will notice that the peer is back.
-    private bool IsWatched(Circuit circuit) =>
-        (ProbeChoice.For(peer, circuit) & (ProbeKinds.Ping | ProbeKinds.HealthCheck)) != ProbeKinds.None;
-
     /// <summary>Returns whether only calls can close a circuit, and its peer wants them.</summary>
+    /// <remarks>A peer may answer pings and checks while its calls fail, so calls close what calls opened.</remarks>
     public bool NeedsCalls(Circuit circuit) =>
         circuit is { State: not CircuitState.Closed, Mode: CircuitMode.Automatic }
-        && ProbeChoice.For(peer, circuit).HasFlag(ProbeKinds.Call)
+        && (!peer.IsWatched || circuit.OpenedBy == OutcomeSource.Calls)
         && !IsDraining;
 
     /// <summary>Returns whether a call may probe an open circuit because the quorum needs the peer.</summary>
@@ -38,7 +35,7 @@ internal readonly struct RecoveryRules(Peer peer, IsolationLease lease, TimeSpan
     /// <summary>Returns when a call may probe early, because nothing else would notice that the peer is back.</summary>
     public TimeSpan? EarlyProbeAt(Circuit circuit) =>
         circuit.EarlyProbeAt(Interval, peer.Settings.Circuit) is { } at && peer.Settings.EarlyProbes
-        && !IsWatched(circuit)
+        && !peer.IsWatched
             ? Times.Earliest(at, circuit.Deadline)
             : null;
 

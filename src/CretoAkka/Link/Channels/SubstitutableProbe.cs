@@ -20,7 +20,7 @@ internal sealed class SubstitutableProbe(ICircuitView view)
 
     /// <summary>From when on a message should probe the peer. Null if none should.</summary>
     public TimeSpan? DueAt => view.Circuit is { State: CircuitState.HalfOpen, ProbesInFlight: 0 } circuit
-        && ProbeChoice.For(view.Peer, circuit).HasFlag(ProbeKinds.Message)
+        && view.Peer is { TakesMessages: true, IsWatched: false }
         && circuit.ProbesSucceeded != _successesAtProbe
             ? NodeClock.SaturatingAdd(circuit.EnteredAt, view.Peer.Settings.Circuit.OpenTimeout)
             : null;
