@@ -9,7 +9,7 @@ namespace CretoAkka.Peers;
 /// The state of a node's peers that must survive a restart: proven faults, and circuits that opened automatically. The
 /// package CretoAkka.Persistence stores it. Thread-safe.
 /// </summary>
-internal sealed class NodeMemory(PeerTable peers, SharedBudget budget)
+internal sealed class NodeMemory(PeerTable peers, SharedBudget budget, NodeClock clock)
 {
     private const string Keeper = "CretoAkka.Persistence.CircuitMemory, CretoAkka.Persistence";
 
@@ -17,7 +17,17 @@ internal sealed class NodeMemory(PeerTable peers, SharedBudget budget)
     public IReadOnlyCollection<string> Charged => budget.Charges.Peers;
 
     /// <summary>The circuits that opened automatically and are not closed yet.</summary>
-    public IReadOnlyDictionary<PeerId, RememberedCircuit> Open => peers.Remember();
+    public IReadOnlyDictionary<PeerId, RememberedCircuit> Open
+    {
+        get
+        {
+            var now = clock.Now;
+            return peers.Circuits(now)
+                .Select(peer => (peer.Peer, Circuit: peer.Circuit.Remember(now)))
+                .Where(peer => peer.Circuit is not null)
+                .ToDictionary(peer => peer.Peer, peer => peer.Circuit!);
+        }
+    }
 
     /// <summary>
     /// Restores the state that an earlier process saved. Known peers have their state when this method returns. Other
@@ -29,7 +39,7 @@ internal sealed class NodeMemory(PeerTable peers, SharedBudget budget)
         foreach (var peer in provenFaulty)
             peers.RecallQuarantine(peer);
         foreach (var (peer, circuit) in open)
-            peers.Recall(peer, circuit);
+            peers.Recall(peer, new(Circuit.Restore(circuit, clock.Now), default, OutageRecord.Empty));
     }
 
     /// <summary>Starts the persistence package, if the settings ask for it.</summary>
