@@ -1,0 +1,82 @@
+using CretoAkka.Configuration;
+
+namespace CretoAkka.Peers;
+
+/// <summary>Decides what new settings mean for the peers of a node. <see cref="PeerTable"/> carries that out.</summary>
+internal static class ReloadPlan
+{
+    /// <summary>Returns the changes, in the order in which to apply them.</summary>
+    /// <param name="before">The peers of the old settings.</param>
+    /// <param name="after">The peers of the new settings.</param>
+    /// <param name="peers">The peers that the node has now, sorted by name.</param>
+    public static IReadOnlyList<PeerChange> For(
+        ConfiguredPeers before, ConfiguredPeers after, IReadOnlyList<PresentPeer> peers)
+    {
+        var (wasListed, isListed) = (before.Settings.Peers, after.Settings.Peers);
+        var isRemoved = peers.ToLookup(
+            peer => wasListed.ContainsKey(peer.Id) && !isListed.ContainsKey(peer.Id) && !peer.WasAddedInCode);
+        return
+        [
+            .. peers.Where(peer => isListed.ContainsKey(peer.Id) && !wasListed.ContainsKey(peer.Id) && !peer.IsFirstUse)
+                .Select(peer => new PeerChange.MarkAddedInCode(peer.Id)),
+            .. isRemoved[true].Select(peer => new PeerChange.Remove(peer.Id)),
+            .. isRemoved[false].SelectMany(
+                peer => Update(peer, before.Settings.For(peer.Id), after.SettingsOf(peer.Id))),
+            .. after.Settings.SortedPeers
+                .Where(peer => after.Contains(peer) && (!after.IsSelf(peer) || isListed[peer].Address is null))
+                .Select(peer => new PeerChange.Add(peer)),
+        ];
+    }
+
+    private static IEnumerable<PeerChange> Update(PresentPeer peer, PeerSettings before, PeerSettings after)
+    {
+        var next = after with { Address = peer.Settings.Address, Session = peer.Settings.Session };
+        var newAddress = after.Address == before.Address ? null : after.Address;
+        if (newAddress is not null && peer.HasOwnTransport)
+        {
+            yield return new PeerChange.IgnoreAddress(peer.Id);
+        }
+        else if (newAddress is not null)
+        {
+            next = next with { Address = newAddress };
+            yield return new PeerChange.Move(peer.Id, newAddress);
+        }
+        if (!peer.HasOwnSettings)
+            yield return new PeerChange.Apply(peer.Id, next);
+    }
+}
+
+/// <summary>What a reload needs to know of a peer that the node has.</summary>
+internal sealed record PresentPeer(PeerId Id, PeerSettings Settings)
+{
+    /// <summary>Whether the peer was added on first use, and not by the application or the settings.</summary>
+    public bool IsFirstUse { get; init; }
+
+    /// <summary>Whether the application added the peer before the settings listed it.</summary>
+    public bool WasAddedInCode { get; init; }
+
+    /// <summary>Whether the peer got settings in code, which a reload leaves alone.</summary>
+    public bool HasOwnSettings { get; init; }
+
+    /// <summary>Whether the application has connected the peer, so that it cannot get an address.</summary>
+    public bool HasOwnTransport { get; init; }
+}
+
+/// <summary>One step of a reload.</summary>
+internal abstract record PeerChange(PeerId Peer)
+{
+    /// <summary>The settings begin to list a peer of the application. It stays when they no longer do.</summary>
+    public sealed record MarkAddedInCode(PeerId Peer) : PeerChange(Peer);
+
+    public sealed record Remove(PeerId Peer) : PeerChange(Peer);
+
+    public sealed record Move(PeerId Peer, string Address) : PeerChange(Peer);
+
+    /// <summary>The settings give an address to a peer that the application has connected.</summary>
+    public sealed record IgnoreAddress(PeerId Peer) : PeerChange(Peer);
+
+    public sealed record Apply(PeerId Peer, PeerSettings Settings) : PeerChange(Peer);
+
+    /// <summary>Adds a listed peer. If it was added on first use, it is no longer evicted.</summary>
+    public sealed record Add(PeerId Peer) : PeerChange(Peer);
+}
