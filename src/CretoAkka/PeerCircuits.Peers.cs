@@ -199,6 +199,8 @@ public sealed partial class PeerCircuits
     /// </summary>
     internal IReadOnlyCollection<PeerId> PeerNames => _peers.Names;
 
+    internal PeerTable Table => _peers;
+
     internal CircuitGate? Find(PeerId peer) => _peers.Find(peer);
 
     private CircuitGate GateForQuery(PeerId peer) => _peers.Peek(peer) ?? throw _peers.Full(peer);
