@@ -95,6 +95,21 @@ public sealed class OrderlyStopTests : IDisposable
     }
 
     [Fact]
+    public void The_flush_ends_as_soon_as_the_actor_that_it_waits_for_has_stopped()
+    {
+        Start("quits");
+        Send(1, A.Circuits.GetActor("b"));
+        var flush = Stop(B);
+        _network.Pass(Seconds(0.9));
+        Assert.Empty(flush.Messages);
+
+        _network.Pass(Seconds(0.2));
+
+        Assert.Single(flush.Messages);
+        Assert.Empty(B.Warnings);
+    }
+
+    [Fact]
     public void A_peer_that_has_never_answered_leaves_time_for_the_mailboxes()
     {
         Start("target");
@@ -205,6 +220,7 @@ public sealed class OrderlyStopTests : IDisposable
             {
                 "pipeline" => Props.Create(() => new Stage(node, worker, 4)),
                 "hung child" => Props.Create(() => new HungChild(worker)),
+                "quits" => Props.Create(() => new Quitter(node)),
                 "priority" => worker.WithMailbox("priority"),
                 _ => TargetShapes.Of(kind, worker, node.System),
             },
@@ -251,6 +267,15 @@ public sealed class OrderlyStopTests : IDisposable
             Context.ActorOf(child => child.ReceiveAnyAsync((_, _) => new TaskCompletionSource().Task), "hung").Tell(0);
             ReceiveAny(Context.ActorOf(worker).Forward);
         }
+    }
+
+    private sealed class Quitter : ReceiveActor
+    {
+        public Quitter(VirtualNode node) => ReceiveAsync<int>(async _ =>
+        {
+            await WorkInVirtualTime(node, seconds: 1);
+            Context.Stop(Self);
+        });
     }
 
     private sealed class Store : ReceiveActor
