@@ -132,6 +132,18 @@ public sealed class GonePeerTests : TwoNodes
         Assert.Equal(["x"], Peers);
     }
 
+    [Fact]
+    public void A_peer_for_which_the_application_reports_a_success_is_no_longer_a_client()
+    {
+        StartServer("");
+        Visit("job", getsReply: false);
+        Assert.True(A.Circuits.FindPeer("job")!.IsClient);
+
+        A.Circuits.RecordSuccess("job");
+
+        Assert.False(A.Circuits.FindPeer("job")!.IsClient);
+    }
+
     private void StartServer(string hocon) => Network.Start("a", hocon: hocon);
 
     private void Trip(string peer)
