@@ -442,7 +442,9 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         Table.Remove(this);
         _registration.Unregister();
         ReleasePlaceAtTimeout();
-        _source.RunContinuationsAsynchronously = true;
+        // A caller's code must not hold up the sweep. The continuation of a check only tells an actor, so it runs here:
+        // virtual time would not wait for a pool thread.
+        _source.RunContinuationsAsynchronously = !IsCheck;
         try
         {
             _source.SetException(reason);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Tests.Support;
@@ -133,6 +134,26 @@ public sealed class HealthCheckTests : CallingNodeTest
         _answer = Hangs;
 
         Assert.Equal(10, ChecksDuring(() => Pass(2)));
+    }
+
+    [Fact]
+    public void With_a_seed_a_check_that_times_out_never_leaves_the_thread_of_the_test()
+    {
+        using var network = new VirtualNetwork { Seed = 1 };
+        var circuits = network.Start("a").Circuits;
+        var threads = new ConcurrentQueue<Thread>();
+        var flow = new AsyncLocal<bool>(_ => threads.Enqueue(Thread.CurrentThread)); // Sees each continuation.
+        circuits.AddPeer("b");
+        circuits.SetHealthCheck(circuits.Find("b")!, () =>
+        {
+            flow.Value = true;
+            return new FunctionCheckRun(Hangs);
+        });
+
+        network.Pass(Seconds(60));
+
+        Assert.NotEqual(0, circuits.GetStats("b").Timeouts);
+        Assert.Equal([Thread.CurrentThread], threads.Distinct());
     }
 
     [Fact]
