@@ -11,7 +11,7 @@ public sealed class ShownOutputTests
         var shown = Pages.FencesIn("text")
             .First(fence => fence.Page == page && fence.Line > source.Line).Text.Split('\n');
         var code = source.Text
-            .Replace("2551", "0", StringComparison.Ordinal)
+            .Replace("2551", $"{NodeFiles.FreePort()}", StringComparison.Ordinal)
             .Replace("2552", $"{NodeFiles.FreePort()}", StringComparison.Ordinal);
 
         await using var program = Start(new Snippet(code));
