@@ -1,6 +1,7 @@
 using BenchmarkDotNet.Configs;
 using BenchmarkDotNet.Running;
 using CretoAkka.Benchmarks.Cascades;
+using CretoAkka.Benchmarks.Cases;
 using CretoAkka.Benchmarks.Links;
 using CretoAkka.Benchmarks.Ratios;
 using CretoAkka.Benchmarks.Rounds;
@@ -19,6 +20,11 @@ if (args is ["cascade", .. var lengths])
     return await CascadeCommand.Run(lengths);
 if (args is [CascadeService.Command, var plan])
     return CascadeService.Serve(plan);
+if (args is [RemoteIdleCases.Command, var kind, var node])
+{
+    await RemoteIdleCases.Serve(kind, node);
+    return 0;
+}
 if (args is [RoundProcess.Command, var side])
 {
     await RoundProcess.Serve(Enum.Parse<RoundSide>(side));

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using CretoAkka.Benchmarks.Ratios;
-using CretoAkka.Configuration;
 
 namespace CretoAkka.Benchmarks.Cases;
 
@@ -72,22 +71,5 @@ internal static class IdleCases
         var before = Environment.CpuUsage.TotalTime;
         await Task.Delay(Period);
         return (Environment.CpuUsage.TotalTime - before).TotalNanoseconds / Period.TotalSeconds / 2;
-    }
-
-    /// <summary>Pings another actor as often as a session sends heartbeats, and answers pings.</summary>
-    private sealed class Heartbeats : UntypedActor, IWithTimers
-    {
-        public ITimerScheduler Timers { get; set; } = null!;
-
-        protected override void OnReceive(object message)
-        {
-            if (message is IActorRef peer)
-            {
-                peer.Tell("ping");
-                Timers.StartSingleTimer("heartbeat", peer, CretoSettings.Reference.Session.KeepAlive);
-            }
-            else if (message is "ping")
-                Sender.Tell("pong");
-        }
     }
 }

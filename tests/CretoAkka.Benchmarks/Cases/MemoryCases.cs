@@ -1,4 +1,7 @@
 using CretoAkka.Benchmarks.Ratios;
+using CretoAkka.Configuration;
+using CretoAkka.Gates;
+using CretoAkka.Latency;
 using CretoAkka.Metrics;
 using CretoAkka.Prometheus;
 
@@ -34,6 +37,7 @@ internal static class MemoryCases
 
     public static IEnumerable<Comparison> All() =>
     [
+        Row("memory/breaker", "a breaker without its actor", Peers, peers => Task.FromResult(PerBreaker(peers)), 0.9),
         Row("memory/peer", "a peer that only gets calls", Peers, peers => PerPeer(peers, None), 1.9),
         Row("memory/six-metrics", "with the six core metrics", Peers, peers => PerPeer(peers, CoreMetrics), 3.4),
         Row("memory/all-metrics", "with all metrics", Peers, peers => PerPeer(peers, EveryMetric), 9.8),
@@ -77,6 +81,23 @@ internal static class MemoryCases
         await registry.CollectAndExportAsTextAsync(Stream.Null);
         var after = GC.GetTotalMemory(forceFullCollection: true);
         GC.KeepAlive(node);
+        return (double)(after - before) / peers;
+    }
+
+    private static double PerBreaker(int peers)
+    {
+        var (clock, timeouts) = (new NodeClock(TimeProvider.System), new PeerTimeouts());
+        var before = GC.GetTotalMemory(forceFullCollection: true);
+        for (var i = 0; i < peers; i++)
+        {
+            var gate = new CircuitGate(MeasuredNode.Peer(i), CretoSettings.Reference.Default, clock, notify: null);
+            timeouts.Track(gate);
+            for (var sample = 0; sample < Samples; sample++)
+                gate.ReportSuccess(TimeSpan.FromMilliseconds(1));
+        }
+        timeouts.Recompute();
+        var after = GC.GetTotalMemory(forceFullCollection: true);
+        GC.KeepAlive(timeouts);
         return (double)(after - before) / peers;
     }
 

@@ -37,5 +37,6 @@ internal static class RatioCases
             return Task.FromResult(new StartedCases(cases.All(), cases));
         }),
         CaseGroup.Of(["idle"], IdleCases.All),
+        CaseGroup.Of(["idle-remote"], RemoteIdleCases.All),
     ];
 }

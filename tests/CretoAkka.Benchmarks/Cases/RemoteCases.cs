@@ -82,9 +82,14 @@ internal sealed class RemoteCases : IAsyncDisposable
     {
         const int Few = Ahead / 70;
         var message = Proposal.Of(70_000);
-        return [new(
-            "remote/70kb", "70 KB to another node, acknowledged", Session(message, Few),
-            TellWithSameSerializer(message, Few), 1.4)];
+        var (session, bare) = (Session(message, Few), TellWithSameSerializer(message, Few));
+        return
+        [
+            new("remote/70kb", "70 KB to another node, acknowledged", session, bare, 1.4),
+            new("remote/70kb-cpu", "the same, in CPU time", InCpuTime(session), InCpuTime(bare), null),
+        ];
+
+        static Workload InCpuTime(Workload elapsed) => Workload.Processor(elapsed.Name, elapsed.Measure);
     }
 
     private Comparison[] Of100KB()
