@@ -34,6 +34,9 @@ public sealed class PreviousReleaseTests(PackageFeed feed)
     public Task A_binary_of_1_5_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("1ec22cd4");
 
     [HistoryFact]
+    public Task A_binary_of_1_6_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("34c10243");
+
+    [HistoryFact]
     public async Task A_raft_whose_other_follower_runs_1_1_0_elects_by_its_timer_and_logs_no_error()
     {
         var sources = WorkingCopy.FilesIn("src/samples/ActorRaft", ".cs").ToArray();
@@ -79,6 +82,9 @@ public sealed class PreviousReleaseTests(PackageFeed feed)
 
     [HistoryFact]
     public Task A_node_of_1_5_0_keeps_the_messages_that_a_stopping_node_defers() => RestartBesideAsync("1ec22cd4");
+
+    [HistoryFact]
+    public Task A_node_of_1_6_0_keeps_the_messages_that_a_stopping_node_defers() => RestartBesideAsync("34c10243");
 
     private async Task RestartBesideAsync(string commit)
     {
