@@ -64,12 +64,15 @@ internal static class IdleCases
         return time;
     }
 
-    // Returns nanoseconds of CPU time per second. The process runs two nodes, so its time is halved.
-    private static async Task<double> ProcessorTimeOfOneNode()
+    // The process runs two nodes, so its time is halved.
+    private static async Task<double> ProcessorTimeOfOneNode() => await ProcessorTime(Period) / 2;
+
+    /// <summary>Lets this process settle for one period, and returns its nanoseconds of CPU time per second.</summary>
+    public static async Task<double> ProcessorTime(TimeSpan period)
     {
-        await Task.Delay(Period);
+        await Task.Delay(period);
         var before = Environment.CpuUsage.TotalTime;
-        await Task.Delay(Period);
-        return (Environment.CpuUsage.TotalTime - before).TotalNanoseconds / Period.TotalSeconds / 2;
+        await Task.Delay(period);
+        return (Environment.CpuUsage.TotalTime - before).TotalNanoseconds / period.TotalSeconds;
     }
 }

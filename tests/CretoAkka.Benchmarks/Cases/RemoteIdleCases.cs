@@ -55,7 +55,7 @@ internal static class RemoteIdleCases
         using var node = Start("node");
         node.ActorOf(Props.Create(() => new Heartbeats()), "target");
         if (kind is null)
-            return await CpuTime() / Peers;
+            return await IdleCases.ProcessorTime(Period) / Peers;
         var circuits = kind == Plain ? null : PeerCircuits.Get(node);
         string[] arguments = [typeof(RemoteIdleCases).Assembly.Location, Command, kind, TargetOf(node)];
         using var peers = Process.Start(new ProcessStartInfo("dotnet", arguments)
@@ -74,21 +74,12 @@ internal static class RemoteIdleCases
                 node.ActorOf(Props.Create(() => new Heartbeats()))
                     .Tell(await node.ActorSelection(address).ResolveOne(Patience));
         }
-        var time = await CpuTime();
+        var time = await IdleCases.ProcessorTime(Period);
         if (circuits?.GetPeers().Count(peer => peer.Messages.IsEstablished) is not (null or Peers))
             throw new InvalidOperationException("Not every peer has a session.");
         peers.StandardInput.Close();
         await peers.WaitForExitAsync();
         return time / Peers;
-    }
-
-    // Returns nanoseconds of CPU time per second.
-    private static async Task<double> CpuTime()
-    {
-        await Task.Delay(Period);
-        var before = Environment.CpuUsage.TotalTime;
-        await Task.Delay(Period);
-        return (Environment.CpuUsage.TotalTime - before).TotalNanoseconds / Period.TotalSeconds;
     }
 
     private static ActorSystem Start(string name) => ActorSystem.Create(
