@@ -18,6 +18,7 @@ internal class VirtualScheduler : TestScheduler, IScheduler, IAdvancedScheduler
     private readonly Lock _lock = new();
     private readonly PriorityQueue<Entry, (TimeSpan Due, long Number)> _timers = new();
     private readonly DateTimeOffset _start;
+    private readonly TestSchedulerClock _clock;
     private long _added;
     private bool _hasFired;
 
@@ -26,8 +27,10 @@ internal class VirtualScheduler : TestScheduler, IScheduler, IAdvancedScheduler
         : base(config, log)
     {
         _start = Now;
+        _clock = new(this);
         // Tests may call Advance, which cannot be overridden. This timer of the base class fires in each such call.
-        ScheduleRepeatedly(TimeSpan.Zero, TimeSpan.Zero, FireDue);
+        // It is due in the past, so a timer that a test sets on the base class is always counted separately.
+        ScheduleRepeatedly(TimeSpan.FromTicks(-1), TimeSpan.FromTicks(-1), FireDue);
     }
 
     /// <summary>The virtual time since the start.</summary>
@@ -53,7 +56,10 @@ internal class VirtualScheduler : TestScheduler, IScheduler, IAdvancedScheduler
     public bool Step(TimeSpan step)
     {
         _hasFired = false;
-        Advance(step);
+        if (_clock.TryMove(step))
+            FireDue();
+        else
+            Advance(step);
         return _hasFired;
     }
 

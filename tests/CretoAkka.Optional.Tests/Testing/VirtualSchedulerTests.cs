@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
+using Akka.TestKit;
 
 namespace CretoAkka.Testing.Tests;
 
@@ -53,6 +54,45 @@ public sealed class VirtualSchedulerTests
 
         Assert.Equal([true, true, false], Steps(3));
         Assert.Equal(["second"], _fired);
+    }
+
+    [Fact]
+    public void Steps_and_Akkas_Advance_move_the_same_clock_and_fire_the_same_timers()
+    {
+        TestScheduler akkas = _scheduler;
+        var start = akkas.Now;
+        Scheduler.ScheduleRepeatedly(2 * Step, 2 * Step, () => _fired.Add($"at {(akkas.Now - start) / Step}"));
+
+        Steps(1);
+        akkas.Advance(Step);
+        Steps(3);
+        akkas.AdvanceTo(start + (6 * Step));
+
+        Assert.Equal(["at 2", "at 4", "at 6"], _fired);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3)]
+    public void A_step_fires_a_timer_that_was_set_on_Akkas_class(int steps)
+    {
+        TestScheduler akkas = _scheduler;
+        akkas.ScheduleOnce(steps * Step, () => _fired.Add("once"));
+
+        Steps(Math.Max(steps, 1));
+
+        Assert.Equal(["once"], _fired);
+    }
+
+    [Fact]
+    public void A_step_without_a_timer_allocates_nothing()
+    {
+        Steps(1);
+        var before = GC.GetAllocatedBytesForCurrentThread();
+
+        _scheduler.Step(Step);
+
+        Assert.Equal(before, GC.GetAllocatedBytesForCurrentThread());
     }
 
     private List<bool> Steps(int count) => [.. Enumerable.Range(0, count).Select(_ => _scheduler.Step(Step))];
