@@ -1,8 +1,11 @@
+using System.Text.RegularExpressions;
+
 namespace CretoAkka.Repository.Tests;
 
 public sealed class TextsTests
 {
     private const string TestCommand = "dotnet test -c Release";
+    private const string RandomCases = @"\.Seeded\(\)|RandomRuns\.Of\(";
 
     [Fact]
     public void No_text_names_a_path_of_one_machine() => Expect.None(
@@ -24,13 +27,32 @@ public sealed class TextsTests
             .Where(line => line.Contains("dotnet test", StringComparison.Ordinal))
             .Select(line => line.Split('|')[0].Replace("2>&1", "", StringComparison.Ordinal).Trim(' ', '\\'));
 
-        // The two filters of the long run must together select every test that is not manual.
+        // The two filters of the long run must together select all of its tests.
         Assert.Equal(
             [
                 TestCommand,
-                $"nice -n 10 {TestCommand} --no-build -m:1 --filter 'Category=CpuBound&Category!=Manual'",
-                $"{TestCommand} --no-build -m:1 --filter 'Category!=CpuBound&Category!=Manual'",
+                $"nice -n 10 {TestCommand} --no-build -m:1 --filter \"Category=CpuBound&$long\"",
+                $"{TestCommand} --no-build -m:1 --filter \"Category!=CpuBound&$long\"",
             ],
             commands);
+    }
+
+    [Fact]
+    public void A_test_with_random_cases_is_in_the_class_that_continuous_integration_expects()
+    {
+        var files = WorkingCopy.FilesIn("tests", ".cs")
+            .Where(file => Regex.IsMatch(WorkingCopy.Read(file), RandomCases, RegexOptions.None, Seconds(10)))
+            .ToList();
+
+        Assert.Contains($"'{RandomCases}'", WorkingCopy.Read(".ci/run"), StringComparison.Ordinal);
+        Assert.NotEmpty(files);
+        Expect.None(
+            from file in files
+            let name = Path.GetFileNameWithoutExtension(file)
+            let text = WorkingCopy.Read(file)
+            where !text.Contains($"class {name}", StringComparison.Ordinal)
+                || !(text.Contains("[Fact", StringComparison.Ordinal)
+                    || text.Contains("[Theory", StringComparison.Ordinal))
+            select $"{file} draws random cases, so .ci/run repeats the tests of the class {name}. Put them there.");
     }
 }

@@ -1,5 +1,3 @@
-using CretoAkka.Delivery.Tests.Support;
-
 namespace CretoAkka.Delivery.Tests.Raft;
 
 /// <summary>Compares a Raft with circuits to the same Raft with bare Tells, while its members change.</summary>

@@ -1,5 +1,4 @@
 using CretoAkka.Core.Circuits;
-using CretoAkka.Delivery.Tests.Support;
 using Xunit.Abstractions;
 
 namespace CretoAkka.Delivery.Tests.RandomFaults;
@@ -39,14 +38,15 @@ public sealed class DeliveryProperties(ITestOutputHelper output)
 
     [Fact]
     [Trait("Category", "Long")]
-    public void Delivery_guarantees_hold_for_hundreds_of_other_seeds() => Check(LongSeeds.First, runs: 300, AnyFault);
+    public void Delivery_guarantees_hold_for_many_other_seeds() =>
+        Check(LongSeeds.First, LongSeeds.Count(300), AnyFault);
 
     [Fact]
     [Trait("Category", "Long")]
     public void Detours_keep_their_promises_for_many_other_seeds()
     {
-        Check(LongSeeds.First, runs: 50, AnyFaultWithDetours);
-        Check(LongSeeds.First, runs: 50, CutLink);
+        Check(LongSeeds.First, LongSeeds.Count(50), AnyFaultWithDetours);
+        Check(LongSeeds.First, LongSeeds.Count(50), CutLink);
     }
 
     [Theory]
@@ -60,7 +60,7 @@ public sealed class DeliveryProperties(ITestOutputHelper output)
     [InlineData(Layout.ByPath)]
     [InlineData(Layout.AsPeers)]
     public void Delivery_guarantees_hold_for_several_actors_and_many_other_seeds(Layout layout) =>
-        Check(LongSeeds.First, runs: 40, random => SeveralActors(layout, random));
+        Check(LongSeeds.First, LongSeeds.Count(40), random => SeveralActors(layout, random));
 
     // Keys, relays and the application's own connections need one name for each node.
     private static (Group, Traffic, IFaults) SeveralActors(Layout layout, Random random)

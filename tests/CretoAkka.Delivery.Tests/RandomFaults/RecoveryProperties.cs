@@ -1,5 +1,3 @@
-using CretoAkka.Delivery.Tests.Support;
-
 namespace CretoAkka.Delivery.Tests.RandomFaults;
 
 /// <summary>The states and events that the application sees during and after overlapping outages.</summary>
@@ -17,7 +15,7 @@ public sealed class RecoveryProperties
 
     [Fact]
     [Trait("Category", "Long")]
-    public void A_group_recovers_for_fifty_other_seeds() => Check(LongSeeds.First, runs: 50);
+    public void A_group_recovers_for_many_other_seeds() => Check(LongSeeds.First, LongSeeds.Count(50));
 
     [Fact]
     [Trait("Decision", "D20")]
@@ -28,7 +26,7 @@ public sealed class RecoveryProperties
     [Trait("Decision", "D20")]
     [Trait("Category", "Long")]
     public void A_stalling_node_tells_hung_peers_from_healthy_ones_for_other_seeds() =>
-        Check(LongSeeds.First, runs: 40, StallRun.ProblemsOf);
+        Check(LongSeeds.First, LongSeeds.Count(40), StallRun.ProblemsOf);
 
     private static void Check(long firstSeed, int runs) => Check(firstSeed, runs, OutageRun.ProblemsOf);
 

@@ -1,5 +1,4 @@
 using CretoAkka.Delivery.Tests.RandomFaults;
-using CretoAkka.Delivery.Tests.Support;
 using Xunit.Abstractions;
 
 namespace CretoAkka.Delivery.Tests.Twins;
@@ -36,20 +35,20 @@ public sealed class TwinProperties(ITestOutputHelper output)
 
     [Fact]
     [Trait("Category", "Long")]
-    public Task Circuits_match_remote_references_for_a_hundred_other_seeds() =>
-        CheckAsync(Enumerable.Range(0, 100).Select(i => LongSeeds.First + i));
+    public Task Circuits_match_remote_references_for_many_other_seeds() =>
+        CheckAsync(Enumerable.Range(0, LongSeeds.Count(100)).Select(i => LongSeeds.First + i));
 
     [Fact]
     [Trait("Category", "Long")]
     public Task Circuits_on_sockets_match_remote_references_on_dotnetty() =>
-        CheckAsync([.. Seeds, .. Enumerable.Range(1000, 14)], "sockets");
+        CheckAsync([.. Seeds, .. Enumerable.Range(1000, LongSeeds.Count(14))], "sockets");
 
     [Theory]
     [Trait("Category", "Long")]
     [InlineData(Layout.ByPath)]
     [InlineData(Layout.AsPeers)]
     public Task Circuits_match_remote_references_to_several_actors_of_each_node(Layout layout) =>
-        CheckAsync([.. Enumerable.Range(1, 15)], $"{layout}");
+        CheckAsync([.. Enumerable.Range(1, LongSeeds.Count(15))], $"{layout}");
 
     [Fact]
     public void The_manual_lists_exactly_the_differences_that_the_test_allows()

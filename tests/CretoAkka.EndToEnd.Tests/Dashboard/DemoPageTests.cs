@@ -6,7 +6,6 @@ namespace CretoAkka.EndToEnd.Tests.Dashboard;
 
 /// <summary>The page of the running demo, in a browser.</summary>
 [Collection("browser")]
-[Trait("Category", "Long")]
 public sealed class DemoPageTests(Chromium chromium)
 {
     private const float SeenWithin = 2;

@@ -8,7 +8,6 @@ namespace CretoAkka.EndToEnd.Tests.Dashboard;
 
 /// <summary>Browser tests of the dashboard, on a host whose circuits the test controls.</summary>
 [Collection("browser")]
-[Trait("Category", "Long")]
 public sealed class HostPageTests(Chromium chromium)
 {
     private static readonly string[] Hostile =

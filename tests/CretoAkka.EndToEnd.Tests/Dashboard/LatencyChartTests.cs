@@ -8,7 +8,6 @@ namespace CretoAkka.EndToEnd.Tests.Dashboard;
 
 /// <summary>The latencies of a node that measured node-1 and node-3 at four moments, ten seconds apart.</summary>
 [Collection("browser")]
-[Trait("Category", "Long")]
 public sealed class LatencyChartTests(Chromium chromium)
 {
     private const string First = "p50 1.0 ms, p99 10 ms";

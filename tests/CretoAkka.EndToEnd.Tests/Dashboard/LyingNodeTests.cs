@@ -8,7 +8,6 @@ namespace CretoAkka.EndToEnd.Tests.Dashboard;
 
 /// <summary>The stream of another node is untrusted, and may contain anything.</summary>
 [Collection("browser")]
-[Trait("Category", "Long")]
 public sealed class LyingNodeTests(Chromium chromium)
 {
     private static readonly string Name = new('n', 257);

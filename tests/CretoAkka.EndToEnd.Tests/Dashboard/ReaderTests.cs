@@ -6,7 +6,6 @@ namespace CretoAkka.EndToEnd.Tests.Dashboard;
 
 /// <summary>Checks the accessibility tree that Chromium gives a screen reader.</summary>
 [Collection("browser")]
-[Trait("Category", "Long")]
 public sealed class ReaderTests(Chromium chromium)
 {
     private static readonly string[] Places = ["navigation", "region", "article", "table", "list"];

@@ -7,7 +7,6 @@ namespace CretoAkka.EndToEnd.Tests.Dashboard;
 
 /// <summary>The page that an on-call operator sees when a node has trouble with a peer.</summary>
 [Collection("browser")]
-[Trait("Category", "Long")]
 public sealed class TroublePageTests(Chromium chromium)
 {
     private const int Members = 40;

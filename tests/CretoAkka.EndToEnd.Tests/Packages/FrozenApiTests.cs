@@ -3,7 +3,7 @@ namespace CretoAkka.EndToEnd.Tests.Packages;
 /// <summary>
 /// Builds a small library with the build files of src, which compare its public API with its PublicAPI files.
 /// </summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 public sealed class FrozenApiTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("creto-api-");

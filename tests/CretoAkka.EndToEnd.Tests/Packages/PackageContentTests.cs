@@ -6,7 +6,6 @@ using System.Xml.Linq;
 namespace CretoAkka.EndToEnd.Tests.Packages;
 
 [Collection("packages")]
-[Trait("Category", "Long")]
 public sealed class PackageContentTests(PackageFeed feed)
 {
     private const string Templates = "CretoAkka.Templates";

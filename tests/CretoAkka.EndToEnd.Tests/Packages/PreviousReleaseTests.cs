@@ -5,38 +5,50 @@ namespace CretoAkka.EndToEnd.Tests.Packages;
 /// <summary>
 /// A program that was built against an earlier release, which is taken from the repository's history.
 /// </summary>
+/// <remarks>Each release takes a minute to build, so only the newest is tested with every change.</remarks>
 [Collection("packages")]
-[Trait("Category", "Long")]
 public sealed class PreviousReleaseTests(PackageFeed feed)
 {
     private static readonly string[] Libraries =
         ["CretoAkka.Authentication", "CretoAkka.Hosting", "CretoAkka.Prometheus", "CretoAkka.Testing"];
 
     [HistoryFact]
+    [Trait("Category", "Release")]
     public Task A_binary_of_0_1_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("97f9eeb");
 
     [HistoryFact]
+    [Trait("Category", "Release")]
     public Task A_binary_of_1_0_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("5db55b18");
 
     [HistoryFact]
+    [Trait("Category", "Release")]
     public Task A_binary_of_1_1_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("4a1982ae");
 
     [HistoryFact]
+    [Trait("Category", "Release")]
     public Task A_binary_of_1_2_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("808ebde5");
 
     [HistoryFact]
+    [Trait("Category", "Release")]
     public Task A_binary_of_1_3_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("ebe1dba6");
 
     [HistoryFact]
+    [Trait("Category", "Release")]
     public Task A_binary_of_1_4_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("f17b65f0");
 
     [HistoryFact]
+    [Trait("Category", "Release")]
     public Task A_binary_of_1_5_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("1ec22cd4");
 
     [HistoryFact]
+    [Trait("Category", "Release")]
     public Task A_binary_of_1_6_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("34c10243");
 
     [HistoryFact]
+    public Task A_binary_of_1_7_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("0e3418c2");
+
+    [HistoryFact]
+    [Trait("Category", "Release")]
     public async Task A_raft_whose_other_follower_runs_1_1_0_elects_by_its_timer_and_logs_no_error()
     {
         var sources = WorkingCopy.FilesIn("src/samples/ActorRaft", ".cs").ToArray();
@@ -64,6 +76,7 @@ public sealed class PreviousReleaseTests(PackageFeed feed)
     }
 
     [HistoryFact]
+    [Trait("Category", "Release")]
     public async Task A_node_of_1_2_0_refuses_a_message_for_another_actor_and_its_target_does_not_get_it()
     {
         var (before, today) = await BuildBothAsync(
@@ -78,13 +91,19 @@ public sealed class PreviousReleaseTests(PackageFeed feed)
     }
 
     [HistoryFact]
+    [Trait("Category", "Release")]
     public Task A_node_of_1_4_0_keeps_the_messages_that_a_stopping_node_defers() => RestartBesideAsync("f17b65f0");
 
     [HistoryFact]
+    [Trait("Category", "Release")]
     public Task A_node_of_1_5_0_keeps_the_messages_that_a_stopping_node_defers() => RestartBesideAsync("1ec22cd4");
 
     [HistoryFact]
+    [Trait("Category", "Release")]
     public Task A_node_of_1_6_0_keeps_the_messages_that_a_stopping_node_defers() => RestartBesideAsync("34c10243");
+
+    [HistoryFact]
+    public Task A_node_of_1_7_0_keeps_the_messages_that_a_stopping_node_defers() => RestartBesideAsync("0e3418c2");
 
     private async Task RestartBesideAsync(string commit)
     {

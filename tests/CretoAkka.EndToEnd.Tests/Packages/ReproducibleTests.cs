@@ -5,7 +5,7 @@ using System.Text;
 namespace CretoAkka.EndToEnd.Tests.Packages;
 
 /// <summary>A small library under the build files of src, in a repository of its own that has a remote.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 public sealed class ReproducibleTests : IDisposable
 {
     private const string Commit = "0123456789abcdef0123456789abcdef01234567";

@@ -2,7 +2,6 @@ namespace CretoAkka.EndToEnd.Tests.Packages;
 
 /// <summary>The page supplies the commands, the files and the output. This test adds what its prose asks for.</summary>
 [Collection("packages")]
-[Trait("Category", "Long")]
 public sealed class TutorialTests(PackageFeed feed)
 {
     [Fact]

@@ -4,7 +4,6 @@ namespace CretoAkka.EndToEnd.Tests.Packages;
 
 /// <summary>A new user's first steps: the commands of the README, run in folders beside a clone.</summary>
 [Collection("packages")]
-[Trait("Category", "Long")]
 public sealed class UseTests(PackageFeed feed)
 {
     private const string Arrived = "Accepted { Number = 2 }";

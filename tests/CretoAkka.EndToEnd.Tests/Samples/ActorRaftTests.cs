@@ -5,7 +5,7 @@ namespace CretoAkka.EndToEnd.Tests.Samples;
 
 /// <summary>Three processes of the sample ActorRaft lose their leader, with and without the library.</summary>
 [Collection("raft")]
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 public sealed class ActorRaftTests(ITestOutputHelper output)
 {
     private const int Runs = 5;

@@ -6,7 +6,6 @@ namespace CretoAkka.EndToEnd.Tests.Samples;
 /// Three processes of the cluster sample are replaced one by one, each at a new port, while they send numbers.
 /// </summary>
 [Trait("Decision", "D19")]
-[Trait("Category", "Long")]
 public sealed class RollingDeploymentTests : IAsyncLifetime
 {
     private const int SigKill = 9;
@@ -29,15 +28,18 @@ public sealed class RollingDeploymentTests : IAsyncLifetime
     }
 
     [UnixFact]
+    [Trait("Category", "Release")]
     public Task Stopped_members_get_what_was_sent_meanwhile_without_downing() => DeployAsync(SigTerm, downs: false);
 
     [UnixFact]
+    [Trait("Category", "Release")]
     public Task Stopped_members_get_what_was_sent_meanwhile_with_downing() => DeployAsync(SigTerm, downs: true);
 
     [UnixFact]
     public Task Killed_members_get_what_was_sent_meanwhile_without_downing() => DeployAsync(SigKill, downs: false);
 
     [UnixFact]
+    [Trait("Category", "Release")]
     public Task Killed_members_get_what_was_sent_meanwhile_with_downing() => DeployAsync(SigKill, downs: true);
 
     [UnixFact]

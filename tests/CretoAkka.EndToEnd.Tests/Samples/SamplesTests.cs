@@ -2,7 +2,6 @@ using CretoAkka.Configuration;
 
 namespace CretoAkka.EndToEnd.Tests.Samples;
 
-[Trait("Category", "Long")]
 public sealed class SamplesTests
 {
     [UnixFact]

@@ -8,6 +8,7 @@ namespace CretoAkka.Tests.Elections;
 /// <summary>The sample ActorRaft on circuits, with the settings of docs/raft.md.</summary>
 [Trait("Decision", "D23")]
 [Trait("Decision", "D26")]
+[Trait("Category", "CpuBound")]
 public class ElectionTests
 {
     protected virtual int Runs => 3;
@@ -205,7 +206,11 @@ public class ElectionTests
 }
 
 /// <summary>The same tests with fifty seeds.</summary>
-[Trait("Category", "Long")]
+/// <remarks>A subclass with a trait of its own inherits none.</remarks>
+[Trait("Decision", "D23")]
+[Trait("Decision", "D26")]
+[Trait("Category", "CpuBound")]
+[Trait("Category", "Release")]
 public sealed class LongElectionTests : ElectionTests
 {
     protected override int Runs => 50;

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 namespace CretoAkka.Tests.Elections;
 
 /// <summary>How soon the sample's Raft replaces its leader, beside rivals on plain Tells.</summary>
-/// <remarks>The long run prints the table of docs/performance.md.</remarks>
+/// <remarks><see cref="LongFailoverTests"/> prints the table of docs/performance.md.</remarks>
 [Trait("Decision", "D23")]
 [Trait("Category", "CpuBound")]
 public class FailoverTests(ITestOutputHelper output)
@@ -97,7 +97,10 @@ public class FailoverTests(ITestOutputHelper output)
 }
 
 /// <summary>The same tests with fifty seeds.</summary>
-[Trait("Category", "Long")]
+/// <remarks>A subclass with a trait of its own inherits none.</remarks>
+[Trait("Decision", "D23")]
+[Trait("Category", "CpuBound")]
+[Trait("Category", "Release")]
 public sealed class LongFailoverTests(ITestOutputHelper output) : FailoverTests(output)
 {
     protected override int Runs => 50;

@@ -7,7 +7,7 @@ namespace CretoAkka.Tests.Elections;
 [Trait("Category", "CpuBound")]
 public sealed class RaftProperties(ITestOutputHelper output)
 {
-    public static TheoryData<int> LongSeeds => [.. Enumerable.Range(3, 63)];
+    public static TheoryData<int> OtherSeeds => [.. Enumerable.Range(3, LongSeeds.Count(63))];
 
     [Theory]
     [InlineData(0)]
@@ -21,13 +21,13 @@ public sealed class RaftProperties(ITestOutputHelper output)
     }
 
     [Theory]
-    [MemberData(nameof(LongSeeds))]
+    [MemberData(nameof(OtherSeeds))]
     [Trait("Category", "Long")]
     public void The_sample_does_no_worse_for_other_seeds(int seed) =>
         The_sample_does_nowhere_clearly_worse_on_circuits_than_on_plain_tells(seed);
 
     [Fact]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Release")]
     public void Entries_with_an_expiry_and_heartbeats_with_a_key_make_it_clearly_worse()
     {
         var scenarios = Enumerable.Range(0, 66).Select(RaftScenario.Draw);

@@ -5,7 +5,7 @@ namespace CretoAkka.Node.Tests.Demo;
 
 /// <summary>Runs the demo in this process with a configuration file.</summary>
 [Collection("process")]
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 public sealed class ConfiguredRunTests : IDisposable
 {
     private readonly string _file = Path.Combine(Path.GetTempPath(), $"{Guid.NewGuid():N}.conf");

@@ -6,7 +6,7 @@ namespace CretoAkka.Node.Tests.Demo;
 
 /// <summary>Runs the demo in this process, so that the test can inject a faulty store.</summary>
 [Collection("process")]
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 public sealed class CorruptedReplicaTests
 {
     [Theory]

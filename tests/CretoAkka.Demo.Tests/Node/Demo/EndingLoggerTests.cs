@@ -12,7 +12,7 @@ namespace CretoAkka.Node.Tests.Demo;
 
 // Serilog has one logger for the process: no other test may log meanwhile.
 [Collection("process")]
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 public sealed class EndingLoggerTests : ILogEventSink, IDisposable
 {
     private readonly Serilog.ILogger _before = Log.Logger;

@@ -5,7 +5,7 @@ namespace CretoAkka.Node.Tests.Demo;
 
 /// <summary>The demo's final verdict on four real nodes.</summary>
 [Collection("process")]
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 public sealed class JudgementTests : IAsyncLifetime
 {
     private static readonly string[] Silent = ["node-2", "node-3"];

@@ -5,7 +5,7 @@ namespace CretoAkka.Node.Tests.Demo;
 
 /// <summary>Runs the demo in this process with a terminal as its output.</summary>
 [Collection("process")]
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 public sealed class LiveRunTests
 {
     private static readonly string[] Nodes = ["node-1", "node-2", "node-3", "node-4"];

@@ -9,7 +9,7 @@ namespace CretoAkka.Node.Tests.Demo;
 
 /// <summary>Four real nodes in this process.</summary>
 [Collection("process")]
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 public sealed class OpenedTests
 {
     [Fact]

@@ -10,7 +10,7 @@ namespace CretoAkka.Node.Tests.Demo;
 
 /// <summary>node-4 of four real nodes is killed and restarts empty.</summary>
 [Collection("process")]
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 public sealed class RestartTests(RunningNodes nodes) : IClassFixture<RunningNodes>
 {
     [Fact]

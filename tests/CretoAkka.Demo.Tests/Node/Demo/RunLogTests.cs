@@ -9,7 +9,7 @@ namespace CretoAkka.Node.Tests.Demo;
 
 // The process has one Serilog logger and one standard error: no other test may use them meanwhile.
 [Collection("process")]
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 public sealed class RunLogTests
 {
     [Theory]

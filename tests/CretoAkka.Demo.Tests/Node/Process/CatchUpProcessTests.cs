@@ -33,7 +33,7 @@ public sealed class CatchUpProcessTests(ITestOutputHelper output) : IAsyncLifeti
     }
 
     [SignalFact]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Release")]
     public Task With_40_KB_in_the_store_each_replica_that_restarts_catches_up() => RestartEachAsync(40_000);
 
     // This test alone takes about as long as all long tests, so it runs only if a filter names it.

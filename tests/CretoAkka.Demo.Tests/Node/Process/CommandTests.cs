@@ -9,7 +9,7 @@ namespace CretoAkka.Node.Tests.Process;
 
 /// <summary>Tests the executable's command line, one process at a time: four replicas keep two cores busy.</summary>
 [Collection("process")]
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 public sealed class CommandTests
 {
     [Fact]

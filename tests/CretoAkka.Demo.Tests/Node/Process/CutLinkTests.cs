@@ -4,7 +4,7 @@ namespace CretoAkka.Node.Tests.Process;
 
 [Collection("process")]
 [Trait("Decision", "D26")]
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 public sealed class CutLinkTests
 {
     // The experiment judges the gaps too, but a test cannot rely on real time.

@@ -35,7 +35,7 @@ public sealed class DemoTests : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Release")]
     public async Task Without_faults_no_circuit_opens_and_nothing_is_logged()
     {
         using var directory = new TemporaryDirectory();
@@ -108,7 +108,7 @@ public sealed class DemoTests : IDisposable
     }
 
     [SignalFact]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Release")]
     public async Task Ctrl_C_ends_with_the_summary()
     {
         await using var node = CretoTool.Start("--plain", "--tour", "none", "--duration", "infinite");
@@ -122,7 +122,7 @@ public sealed class DemoTests : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Release")]
     public async Task Http_says_what_it_cannot_do()
     {
         await using var node = CretoTool.Start("--plain", "--tour", "none", "--duration", "infinite");

@@ -8,7 +8,7 @@ namespace CretoAkka.Node.Tests.Process;
 
 /// <summary>Runs short experiments with real processes, without asserting on timing.</summary>
 [Collection("process")]
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 public sealed class ExperimentTests
 {
     private static readonly FaultPlan Short = new(

@@ -4,7 +4,7 @@ namespace CretoAkka.Node.Tests.Process;
 
 /// <summary>Checks the output and the files left by a run with an input file and a configuration file.</summary>
 [Collection("process")]
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 public sealed class InputFileTests(InputFileRun run) : IClassFixture<InputFileRun>
 {
     [Fact]

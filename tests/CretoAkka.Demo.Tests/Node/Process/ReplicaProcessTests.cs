@@ -9,7 +9,7 @@ using CretoAkka.Replicas.Signing;
 namespace CretoAkka.Node.Tests.Process;
 
 /// <summary>Four replica processes under load, with process and disk faults.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 public sealed class ReplicaProcessTests : IAsyncLifetime
 {
     private const int Enough = 40;

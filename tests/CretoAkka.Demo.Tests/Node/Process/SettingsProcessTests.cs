@@ -6,7 +6,7 @@ namespace CretoAkka.Node.Tests.Process;
 /// <summary>The configuration file changes while the replica process runs.</summary>
 [Collection("process")]
 [Trait("Decision", "D21")]
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 public sealed class SettingsProcessTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

@@ -8,7 +8,7 @@ namespace CretoAkka.Replicas.Tests.Http;
 
 /// <summary>The HTTP health endpoints of four real nodes.</summary>
 [Collection("process")]
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 public sealed class HealthTests(RunningNodes nodes) : IClassFixture<RunningNodes>, IAsyncLifetime
 {
     /// <summary>Waits until the nodes have recovered from the previous test, or have found each other.</summary>

@@ -4,7 +4,7 @@ using CretoAkka.Node.Tests.Demo;
 namespace CretoAkka.Replicas.Tests.Http;
 
 [Collection("process")]
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 public sealed class RouteTests(RunningNodes nodes) : IClassFixture<RunningNodes>
 {
     [Fact]

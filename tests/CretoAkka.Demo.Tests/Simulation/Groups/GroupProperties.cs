@@ -12,7 +12,7 @@ namespace CretoAkka.Simulation.Tests.Groups;
 /// Injects random faults from the seed in the test's name. Afterwards every request is answered, and all replicas have
 /// the same state.
 /// </summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Release")]
 [Trait("Category", "CpuBound")]
 public sealed class GroupProperties(ITestOutputHelper output)
 {

@@ -62,7 +62,7 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
     public void Each_bug_replaces_a_text_that_occurs_once() => Assert.All(Bugs, bug => PatchedSources.Patch(bug));
 
     [Fact]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Release")]
     public void Each_planted_bug_is_found() => Assert.All(Bugs, bug =>
     {
         var found = PatchedSources.Hunt(bug, replicas: 4, Most);

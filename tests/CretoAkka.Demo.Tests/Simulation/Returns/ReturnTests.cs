@@ -20,7 +20,7 @@ public sealed class ReturnTests
         int members, bool restarts) => AssertTurnsHelp(members, restarts);
 
     [Fact]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Release")]
     public void Turns_also_help_among_64_members()
     {
         AssertTurnsHelp(64, restarts: false);

@@ -6,7 +6,7 @@ namespace CretoAkka.Simulation.Tests.Runs;
 public sealed class RepeatTests
 {
     [Fact]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Release")]
     public void The_same_number_gives_the_same_run() => Assert.All(Enumerable.Range(1, 4), RunTwice);
 
     [Fact]
@@ -14,7 +14,7 @@ public sealed class RepeatTests
         Assert.NotEqual(Scenario.Parse("seconds 5\nseed 7").Run().Hash, Scenario.Parse("seconds 5\nseed 8").Run().Hash);
 
     [Fact]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Release")]
     public void Runs_with_other_seeds_are_repeatable_too() => Assert.All(Enumerable.Range(5, 16), RunTwice);
 
     private static void RunTwice(int seed)

@@ -26,6 +26,7 @@ public sealed class SeedTests(ITestOutputHelper output)
 
     /// <summary>Safety holds under any advice. Liveness requires that the advice is eventually correct.</summary>
     [Fact]
+    [Trait("Category", "Release")]
     public void Wrong_advice_about_primaries_breaks_no_rule()
     {
         foreach (var mode in Enum.GetValues<RunMode>())
@@ -36,9 +37,11 @@ public sealed class SeedTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Category", "Release")]
     public void No_run_of_other_seeds_breaks_a_rule_of_safety() => RunOthers(RunMode.Safety);
 
     [Fact]
+    [Trait("Category", "Release")]
     public void No_run_of_other_seeds_breaks_a_rule_of_liveness() => RunOthers(RunMode.Liveness);
 
     // In this run one replica learns of commits only by fetching them, and the others then need its vote.

@@ -48,7 +48,7 @@ public sealed class TrapTests(ITestOutputHelper output)
     };
 
     [Fact]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Release")]
     public void Each_scenario_catches_its_planted_bug() => Assert.All(Traps, trap =>
     {
         var broken = PatchedSources.Run(trap.Value, ScenarioTests.TextOf(trap.Key));

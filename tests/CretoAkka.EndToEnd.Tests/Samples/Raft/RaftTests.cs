@@ -7,7 +7,6 @@ namespace CretoAkka.EndToEnd.Tests.Samples.Raft;
 /// DotNext's Raft with and without the library. Both groups run side by side, so a busy machine slows both.
 /// </summary>
 [Collection("raft")]
-[Trait("Category", "Long")]
 public sealed class RaftTests(ITestOutputHelper output)
 {
     [UnixFact]
@@ -22,6 +21,7 @@ public sealed class RaftTests(ITestOutputHelper output)
     }
 
     [UnixFact]
+    [Trait("Category", "Release")]
     public async Task Raft_is_never_worse_off_with_circuits_and_replaces_a_hung_leader_sooner()
     {
         await using var without = new RaftGroup(hasCircuits: false);
@@ -46,6 +46,7 @@ public sealed class RaftTests(ITestOutputHelper output)
 
     // With its usual timeout, DotNext gives up the snapshot on a busy machine, whether there are circuits or not.
     [UnixFact]
+    [Trait("Category", "Release")]
     public async Task A_follower_that_needs_a_large_snapshot_catches_up_as_fast_with_circuits()
     {
         await using var without = new RaftGroup(hasCircuits: false, "--timeout", "00:00:10");

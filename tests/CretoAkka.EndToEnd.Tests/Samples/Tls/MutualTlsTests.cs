@@ -5,7 +5,6 @@ using System.Net.Sockets;
 namespace CretoAkka.EndToEnd.Tests.Samples.Tls;
 
 /// <summary>Node processes with <c>hocon/tls.conf</c> applied on top of their configuration.</summary>
-[Trait("Category", "Long")]
 public sealed class MutualTlsTests : IDisposable
 {
     private const string Here = "127.0.0.1";
