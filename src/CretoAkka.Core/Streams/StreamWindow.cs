@@ -7,9 +7,13 @@ namespace CretoAkka.Core.Streams;
 /// trips, which is twice the bandwidth-delay product. This keeps the link full, and keeps little data queued in a slow
 /// link. If the window is the only bottleneck, it grows by about 60 % per round trip. Not thread-safe.
 /// </summary>
+/// <remarks>
+/// The window shrinks only if the stream was busy during all of those round trips. After a rest, the acknowledged
+/// amount shows how little there was to send, and says nothing about the link.
+/// </remarks>
 /// <param name="isBulk">
-/// Whether this is the bulk stream. Its window is kept smaller, so that bulk data queued in the link does not delay
-/// other classes.
+/// Whether this is the bulk stream. Its window is kept smaller and also shrinks during a rest, so that bulk data queued
+/// in the link does not delay other classes.
 /// </param>
 internal sealed class StreamWindow(bool isBulk)
 {
@@ -36,6 +40,7 @@ internal sealed class StreamWindow(bool isBulk)
     private long _earlierBytes;
     private long _wanted;
     private bool _isRefilling;
+    private TimeSpan? _busySince;
 
     /// <summary>Returns how long some bytes take on the slowest link that is assumed.</summary>
     public static TimeSpan TimeOnSlowLink(int bytes) => TimeSpan.FromSeconds((double)bytes / SlowLinkRate);
@@ -56,7 +61,7 @@ internal sealed class StreamWindow(bool isBulk)
     public void OnDrained() => _isRefilling = isBulk;
 
     /// <summary>Resizes the window after an acknowledgement. The acknowledgement may cover nothing new.</summary>
-    public void OnAck(int messages, long bytes, SessionPolicy policy, TimeSpan roundTrip, TimeSpan now)
+    public void OnAck(int messages, long bytes, bool isBusy, SessionPolicy policy, TimeSpan roundTrip, TimeSpan now)
     {
         // A window is limited in messages as well as bytes, so each small message counts for at least its share of the
         // byte limit.
@@ -65,10 +70,12 @@ internal sealed class StreamWindow(bool isBulk)
         _isRefilling &= bytes == 0;
         var period = Times.Max(MinPeriod, 2 * roundTrip);
         var acknowledged = Add(bytes, period, now);
-        _wanted = Math.Max(
+        var wanted = Math.Max(
             (long)(acknowledged * (2 * roundTrip / period)),
             Math.Min(MaxShortLinkBytes, isBulk ? acknowledged / BulkShareOfPeriod : acknowledged));
-        _wanted = Math.Max(_wanted, (long)Math.Min(policy.WindowBytes, SlowLinkRate * period.TotalSeconds));
+        wanted = Math.Max(wanted, (long)Math.Min(policy.WindowBytes, SlowLinkRate * period.TotalSeconds));
+        _busySince = isBusy ? _busySince ?? now : null;
+        _wanted = isBulk || now - _busySince >= period ? wanted : Math.Max(_wanted, wanted);
     }
 
     // Adds acknowledged bytes, and returns the total acknowledged within the last period.

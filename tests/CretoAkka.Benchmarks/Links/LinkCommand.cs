@@ -1,16 +1,24 @@
 using System.Diagnostics;
 using System.Net.NetworkInformation;
+using CretoAkka.Core.Queues;
 using CretoAkka.Experiments.Proxies;
 using static System.FormattableString;
 
 namespace CretoAkka.Benchmarks.Links;
 
-/// <summary><c>link [--sockets]</c>: compares sizes of socket buffers on a link whose packets are delayed.</summary>
+/// <summary><c>link [--sockets]</c>: measures transfers and bursts on a link whose packets are delayed.</summary>
 internal static class LinkCommand
 {
     private static readonly (int Megabits, int Megabytes)[] Loads = [(100, 50), (10, 15)];
     private static readonly (string Name, string Size)[] Buffers = [("Akka's", "256000b"), ("the kernel's", "0b")];
     private static readonly (string Name, bool UsesCircuit)[] Senders = [("Tell", false), ("circuit", true)];
+
+    private static readonly (string Name, bool UsesCircuit, MessageClass Kind)[] BlockSenders =
+    [
+        ("Tell", false, MessageClass.Normal),
+        ("circuit", true, MessageClass.Normal),
+        ("circuit, as bulk", true, MessageClass.Bulk),
+    ];
 
     public static async Task<int> Run(string[] args)
     {
@@ -30,13 +38,29 @@ internal static class LinkCommand
             await inner.WaitForExitAsync();
             return inner.ExitCode;
         }
-        await MeasureAsync(new DelayedLink(), args is [] ? "" : "include \"sockets\"");
+        var (link, transport) = (new DelayedLink(), args is [] ? "" : "include \"sockets\"");
+        await new BulkTransfer(3, usesCircuit: true, transport).RunAsync(); // Warm-up.
+        await MeasureTransfersAsync(link, transport);
+        await MeasureBurstsAsync(link, transport);
         return 0;
     }
 
-    private static async Task MeasureAsync(DelayedLink link, string transport)
+    private static async Task MeasureBurstsAsync(DelayedLink link, string transport)
     {
-        await new BulkTransfer(3, usesCircuit: true, transport).RunAsync(); // Warm-up.
+        link.MegabitsPerSecond = 100;
+        Console.WriteLine("\nBlocks of 1 MB at 100 Mbit/s, ms:  first  second  median of the later ones");
+        foreach (var (name, usesCircuit, kind) in BlockSenders)
+        {
+            var times = await Bursts.RunAsync(usesCircuit, kind, transport);
+            var later = times[2..].Order().ToList();
+            Console.WriteLine(
+                Invariant($"{name,-33} {times[0].TotalMilliseconds,6:F0} {times[1].TotalMilliseconds,7:F0} ")
+                + Invariant($"{later[later.Count / 2].TotalMilliseconds,7:F0}"));
+        }
+    }
+
+    private static async Task MeasureTransfersAsync(DelayedLink link, string transport)
+    {
         Console.WriteLine("Mbit/s  MB  Sender   Buffers       Bulk, s  Critical message, ms: median     p99");
         foreach (var (load, sender, buffers) in from l in Loads from s in Senders from b in Buffers select (l, s, b))
         {

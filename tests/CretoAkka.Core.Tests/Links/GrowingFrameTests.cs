@@ -53,7 +53,10 @@ public abstract class GrowingFrameTests(LinkPeer peer) : LinkWorld(
     public void A_frame_shrinks_when_the_peer_gets_slow()
     {
         Deliver(windows: 4);
+        Send(Enumerable.Range(0, 27).Select(i => $"slow {i}"));
+        AcknowledgeFrames(1);
         Pass(T / 2);
+        AcknowledgeFrames(0);
         Acknowledge();
 
         Assert.Equal(4, SendWindow());
@@ -91,5 +94,16 @@ public abstract class GrowingFrameTests(LinkPeer peer) : LinkWorld(
         return Frames[before].Messages.Length;
     }
 
-    public sealed class Ordered() : GrowingFrameTests(new OrderedPeer());
+    public sealed class Ordered() : GrowingFrameTests(new OrderedPeer())
+    {
+        [Fact]
+        public void A_frame_keeps_its_size_during_a_rest()
+        {
+            Deliver(windows: 4);
+            Pass(T / 2);
+            Acknowledge();
+
+            Assert.Equal(10, SendWindow());
+        }
+    }
 }

@@ -101,10 +101,29 @@ public sealed class StreamWindowTests
         Assert.Equal(expected, Ack(1, roundTrip: 200, at: 1000, messages: 3 * 2048));
     }
 
-    private double Ack(int size, double roundTrip, int at, int messages = 0)
+    [Theory]
+    [InlineData(false, 1000)]
+    [InlineData(true, 48)]
+    public void Only_the_bulk_window_shrinks_during_a_rest(bool isBulk, int expected)
+    {
+        _window = new(isBulk);
+        Ack(1000, roundTrip: 200, at: 1000);
+
+        Assert.Equal(expected, (int)Ack(1, roundTrip: 200, at: 60_000, isBusy: false));
+    }
+
+    [Fact]
+    public void A_window_shrinks_once_its_stream_has_been_busy_for_two_round_trips()
+    {
+        Ack(1000, roundTrip: 200, at: 1000, isBusy: false);
+
+        Assert.Equal([1000, 1000, 200], ((int[])[5000, 5399, 5400]).Select(at => Ack(100, roundTrip: 200, at)));
+    }
+
+    private double Ack(int size, double roundTrip, int at, int messages = 0, bool isBusy = true)
     {
         _window.OnAck(
-            messages, size * KiB, _policy, TimeSpan.FromMilliseconds(roundTrip), TimeSpan.FromMilliseconds(at));
+            messages, size * KiB, isBusy, _policy, TimeSpan.FromMilliseconds(roundTrip), TimeSpan.FromMilliseconds(at));
         return (double)_window.Bytes(_policy) / KiB;
     }
 }
