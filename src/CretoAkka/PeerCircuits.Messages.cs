@@ -72,8 +72,8 @@ public sealed partial class PeerCircuits
     /// <exception cref="ArgumentNullException">The message is null.</exception>
     /// <exception cref="MessageRefusedException">The message cannot be sent, or the peer was removed.</exception>
     /// <exception cref="TimeoutException">
-    /// The queue had no room within <c>max-queue-time</c>, or before the message expired. Or an earlier message of
-    /// this method reached <c>max-queue-time</c> while the call waited.
+    /// The queue had no room before the message expired, or the peer has acknowledged nothing of the message's class
+    /// for <c>max-queue-time</c>. Or an earlier message of this method reached that limit while the call waited.
     /// </exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public ValueTask SendAsync(

@@ -96,6 +96,7 @@ internal sealed class UnorderedFrameBuilder<TItem> : FrameBuilder<TItem>
         AcknowledgedBytes += outstanding - _sender.OutstandingBytes;
         foreach (var message in result.Delivered)
         {
+            Queue.OnAcknowledged(message.Class, now);
             if (!_transfer.TryContinue(message))
                 End(message, PendingOutcome.Delivered);
             if (IsBulk(message))

@@ -132,7 +132,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         {
             if (stream.Partial is not { } message)
                 continue;
-            if (Outbox.IsExpired(message, now))
+            if (Queue.IsExpired(message, now))
                 Outbox.End(message, PendingOutcome.Expired);
             else if (OutboundQueue<TItem>.IsBelowWatermark(message))
                 Outbox.End(message, PendingOutcome.Superseded);
@@ -486,6 +486,8 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         var isBusy = stream.BytesInFlight > Policy.WindowBytes || IsBacklogged(stream);
         stream.Window.OnAck(segments, stream.CarriedBytes - carried, isBusy, Policy, _roundTrip.Value, now);
         AcknowledgedBytes += bytes;
+        if (_delivered > delivered)
+            Queue.OnAcknowledged(stream.Class, now);
         if (stream.Class == MessageClass.Bulk && _delivered > delivered)
             Outbox.CountBulk(arrived: true, now);
         ReportDeferral(stream, before: deferral, now);

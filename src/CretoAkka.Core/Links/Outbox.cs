@@ -45,13 +45,10 @@ internal sealed class Outbox<TItem>(
     {
         if (queue.IsPassed(message))
             return PendingOutcome.Superseded;
-        if (IsExpired(message, now))
+        if (queue.IsExpired(message, now))
             return PendingOutcome.Expired;
         return retries >= circuit.Policy.Bounds.MaxRetries ? PendingOutcome.Exhausted : null;
     }
-
-    public bool IsExpired(Pending<TItem> message, TimeSpan now) =>
-        message.ExpiresAt <= now || now - message.EnqueuedAt >= circuit.Policy.Bounds.MaxAge;
 
     /// <summary>Ends a message that the peer cannot deliver.</summary>
     public void Fail(Pending<TItem> message, DeliveryStatus status)

@@ -13,7 +13,7 @@ namespace CretoAkka.Core.Links;
 /// <para>
 /// A liar can stay trusted by acknowledging a message now and then, but must answer each marker within the maximum. If
 /// it claims a backlog, it must instead confirm one message in each timeout. If it claims a full mailbox, it stays
-/// trusted, and the messages that wait for room expire.
+/// trusted, and the messages that wait for room expire, unless it acknowledges messages of their class.
 /// </para>
 /// </remarks>
 internal sealed class SessionTimeout(LinkCircuit circuit)

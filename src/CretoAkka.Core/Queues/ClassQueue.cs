@@ -59,6 +59,9 @@ internal sealed class ClassQueue<TItem>(
     /// <summary>How many reserved messages have expired by the maximum age, and not by a time of their own.</summary>
     public long AgedOut { get; private set; }
 
+    /// <summary>When the peer last acknowledged a message of this class, or a chunk of one.</summary>
+    public TimeSpan AcknowledgedAt { get; set; } = TimeSpan.MinValue;
+
     /// <summary>The limits that apply now.</summary>
     public QueueBounds Bounds { get; set; } = QueueBounds.BytesAndCount;
 
@@ -150,8 +153,22 @@ internal sealed class ClassQueue<TItem>(
         if (!_hold.TryBeginAgeCheck(policy.MaxAge, now))
             return;
         foreach (var message in Reserved().Concat(Unreserved()))
-            _hold.ReleaseIfOld(message, policy.MaxAge, now);
+            _hold.ReleaseIfOld(message, now - AgesFrom(message), policy.MaxAge);
     }
+
+    /// <summary>Returns the time from which the maximum age of a message counts.</summary>
+    /// <remarks>
+    /// A reserved message does not age while its class moves. Its sender has waited for room, so a slow transfer takes
+    /// no more memory than a fast one.
+    /// </remarks>
+    public TimeSpan AgesFrom(Pending<TItem> message) =>
+        !message.IsSimple && message.Label.IsReserved
+            ? Times.Max(message.EnqueuedAt, AcknowledgedAt)
+            : message.EnqueuedAt;
+
+    /// <summary>Returns whether a message in flight has expired.</summary>
+    public bool IsExpired(Pending<TItem> message, TimeSpan now) =>
+        message.DueAt <= now && (message.DueAt = DueAt(message)) <= now;
 
     /// <summary>Counts a message that was not accepted.</summary>
     public void Refuse() => _ledger = _ledger with { Refused = _ledger.Refused + 1 };
@@ -213,7 +230,12 @@ internal sealed class ClassQueue<TItem>(
     public void Expire(TimeSpan now, ref List<Ended<TItem>>? ended)
     {
         while (FirstDue is { } first && first.DueAt <= now)
-            End(first, PendingOutcome.Expired, ref ended);
+        {
+            if (DueAt(first) <= first.DueAt)
+                End(first, PendingOutcome.Expired, ref ended);
+            else
+                Postpone(first);
+        }
     }
 
     /// <summary>Drops the messages in flight that have expired.</summary>
@@ -272,7 +294,7 @@ internal sealed class ClassQueue<TItem>(
     /// Drops a message to make room. The outcome is Expired instead of Overflowed if the message has already expired.
     /// </summary>
     public void Drop(Pending<TItem> message, TimeSpan now, ref List<Ended<TItem>>? ended) =>
-        End(message, IsExpired(message, now) ? PendingOutcome.Expired : PendingOutcome.Overflowed, ref ended);
+        End(message, message.DueAt <= now ? PendingOutcome.Expired : PendingOutcome.Overflowed, ref ended);
 
     /// <summary>
     /// Updates <see cref="IsBusy"/>, which tells senders to slow down. Call this method after each change to the queue.
@@ -335,14 +357,19 @@ internal sealed class ClassQueue<TItem>(
     private static Pending<TItem>? Earlier(Pending<TItem>? one, Pending<TItem>? other) =>
         one is null || other?.Position < one.Position ? other : one;
 
-    private static bool IsExpired(Pending<TItem> message, TimeSpan now) => message.DueAt <= now;
-
     private TimeSpan DueAt(Pending<TItem> message)
     {
-        var byAge = message.EnqueuedAt > TimeSpan.MaxValue - policy.MaxAge
-            ? TimeSpan.MaxValue
-            : message.EnqueuedAt + policy.MaxAge;
+        var since = AgesFrom(message);
+        var byAge = since > TimeSpan.MaxValue - policy.MaxAge ? TimeSpan.MaxValue : since + policy.MaxAge;
         return message.ExpiresAt < byAge ? message.ExpiresAt.Value : byAge;
+    }
+
+    // Called only when a message is due, so that an acknowledgement need not visit the queue.
+    private void Postpone(Pending<TItem> waiting)
+    {
+        _due.Remove(waiting);
+        waiting.DueAt = DueAt(waiting);
+        _due.Add(waiting);
     }
 
     private SortedChain<Pending<TItem>> OrderOf(Pending<TItem> message) =>

@@ -52,9 +52,9 @@ internal struct MailboxHold
     }
 
     /// <summary>Lets a message leave before the hold makes it expire. It takes the earlier messages along.</summary>
-    public void ReleaseIfOld<TItem>(Pending<TItem> message, TimeSpan maxAge, TimeSpan now)
+    public void ReleaseIfOld<TItem>(Pending<TItem> message, TimeSpan age, TimeSpan maxAge)
     {
-        if (now - message.EnqueuedAt >= maxAge * 0.75)
+        if (age >= maxAge * 0.75)
             _lastUnheld = Math.Max(_lastUnheld, message.Position);
     }
 

@@ -148,6 +148,19 @@ public sealed class OutboundQueue<TItem>
     /// <inheritdoc cref="ClassQueue{TItem}.AgedOut"/>
     internal long AgedOutOf(MessageClass of) => _classes[of.Index].AgedOut;
 
+    /// <inheritdoc cref="ClassQueue{TItem}.AcknowledgedAt"/>
+    internal TimeSpan AcknowledgedAt(MessageClass of) => _classes[of.Index].AcknowledgedAt;
+
+    /// <summary>Records that the peer has acknowledged a message of a class, or a chunk of one.</summary>
+    internal void OnAcknowledged(MessageClass of, TimeSpan now) => _classes[of.Index].AcknowledgedAt = now;
+
+    /// <inheritdoc cref="ClassQueue{TItem}.AgesFrom"/>
+    internal TimeSpan AgesFrom(Pending<TItem> message) => _classes[message.Class.Index].AgesFrom(message);
+
+    /// <inheritdoc cref="ClassQueue{TItem}.IsExpired"/>
+    internal bool IsExpired(Pending<TItem> message, TimeSpan now) =>
+        _classes[message.Class.Index].IsExpired(message, now);
+
     /// <summary>Returns which messages of a class are held back for a full mailbox.</summary>
     internal ref readonly MailboxHold HoldOf(MessageClass of) => ref _classes[of.Index].Hold;
 

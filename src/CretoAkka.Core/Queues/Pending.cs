@@ -86,7 +86,7 @@ public sealed class Pending<TItem>
 
     /// <summary>
     /// The time at which the message expires: the earlier of its own expiry time and the end of the queue's maximum
-    /// age.
+    /// age. For a reserved message, the queue may postpone this time when it has come.
     /// </summary>
     internal TimeSpan DueAt { get; set; }
 

@@ -42,9 +42,8 @@ public sealed record MessageTraits
     public long Instance { get; init; }
 
     /// <summary>
-    /// How long the message may wait before it is dropped. Must be longer than zero, or the message is refused. If null
-    /// or longer than <c>fallback.max-queue-time</c>, the message may wait for <c>fallback.max-queue-time</c>.
-    /// A message that expires after it was sent may still arrive.
+    /// How long the message may wait before it is dropped. Must be longer than zero, or the message is refused. The
+    /// limit <c>fallback.max-queue-time</c> applies too. A message that expires after it was sent may still arrive.
     /// </summary>
     public TimeSpan? Expiry { get; init; }
 

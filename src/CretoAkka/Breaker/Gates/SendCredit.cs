@@ -17,6 +17,7 @@ internal sealed class SendCredit
 {
     private readonly Lock _lock = new();
     private readonly (int Messages, long Bytes, int Requests)[] _classes = new (int, long, int)[MessageStats.Classes];
+    private readonly long[] _acknowledgedAt = new long[MessageStats.Classes];
     private volatile bool _isGranted;
     private long _generation;
 
@@ -54,6 +55,12 @@ internal sealed class SendCredit
         lock (_lock)
             _classes[of.Index].Requests--;
     }
+
+    /// <summary>Returns when the peer last acknowledged a message of a class for which a sender waits.</summary>
+    public TimeSpan AcknowledgedAt(MessageClass of) => new(Volatile.Read(ref _acknowledgedAt[of.Index]));
+
+    /// <summary>Tells the senders that wait for room when their class last moved.</summary>
+    public void OnAcknowledged(MessageClass of, TimeSpan at) => Volatile.Write(ref _acknowledgedAt[of.Index], at.Ticks);
 
     /// <summary>
     /// Grants credit to a message class. Does nothing if the class has a pending request or unused credit.

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using CretoAkka.Configuration;
+using CretoAkka.Core;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
 using CretoAkka.References;
@@ -78,14 +79,9 @@ internal sealed class BackpressureSender(NodeContext node, NodeClock clock)
         var (peer, traits, credit) = (message.Peer, message.Traits!, gate?.Peer.Credit);
         credit?.BeginRequest(traits.Class);
         var request = new SendRequest(peer, () => credit?.EndRequest(traits.Class));
-        var maxWait = node.Settings.Fallback.MaxQueueTime;
         _open[request] = true;
         var cancellation = token.Register(() => request.Cancel(token));
-        var timer = clock.Provider.CreateTimer(
-            _ => request.Fail(new TimeoutException(DropReporter.NoRoom(peer))),
-            null,
-            traits.Expiry > TimeSpan.Zero ? traits.MaxWait(maxWait) : maxWait,
-            Timeout.InfiniteTimeSpan);
+        var timer = StartTimer(request, peer, traits, credit);
         request.Task.ConfigureAwait(false).GetAwaiter().OnCompleted(() =>
         {
             timer.Dispose();
@@ -100,5 +96,29 @@ internal sealed class BackpressureSender(NodeContext node, NodeClock clock)
         if (gate is { IsRetired: true })
             request.Refuse(DropReporter.WasRemoved(peer));
         return request.Task;
+    }
+
+    // The wait ends with the message's expiry, or when the peer has acknowledged nothing of its class for
+    // max-queue-time.
+    private ITimer StartTimer(SendRequest request, PeerId peer, MessageTraits traits, SendCredit? credit)
+    {
+        var (began, maxWait) = (clock.Now, node.Settings.Fallback.MaxQueueTime);
+        var expiresAt = traits.Expiry > TimeSpan.Zero
+            ? NodeClock.SaturatingAdd(began, traits.Expiry.Value)
+            : TimeSpan.MaxValue;
+        ITimer? timer = null;
+        timer = clock.Provider.CreateTimer(_ => Check(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        timer.Change(Times.Min(expiresAt - began, maxWait), Timeout.InfiniteTimeSpan);
+        return timer;
+
+        void Check()
+        {
+            var movedAt = Times.Max(began, credit?.AcknowledgedAt(traits.Class) ?? began);
+            var left = Times.Min(expiresAt, movedAt + maxWait) - clock.Now;
+            if (left > TimeSpan.Zero)
+                timer!.Change(left, Timeout.InfiniteTimeSpan);
+            else
+                request.Fail(new TimeoutException(DropReporter.NoRoom(peer)));
+        }
     }
 }

@@ -55,6 +55,11 @@ internal sealed class WaitingSenders(
     /// </summary>
     public bool TryAdmit(TimeSpan now, [NotNullWhen(true)] out Send? message)
     {
+        for (var of = MessageClass.Critical; of <= MessageClass.Bulk; of++)
+        {
+            if (_classes[of.Index].Count > 0)
+                view.Peer.Credit?.OnAcknowledged(of, queue.AcknowledgedAt(of));
+        }
         if (TryAdmit(_unmeasured, now, out message))
             return true;
         foreach (var waiters in _classes)

@@ -39,8 +39,8 @@ internal sealed class DropReporter(Peer peer, NodeContext node)
 
     /// <summary>Returns the explanation for a call of <c>SendAsync</c> that found no room in time.</summary>
     public static string NoRoom(PeerId peer) =>
-        $"The queue of {peer} had no room within the message's Expiry, or creto.circuit-breaker.fallback"
-        + ".max-queue-time. The message was not sent.";
+        $"The queue of {peer} had no room within the message's Expiry, or the peer has acknowledged nothing"
+        + " of its class for creto.circuit-breaker.fallback.max-queue-time. The message was not sent.";
 
     /// <summary>Returns the explanation for a call of <c>SendAsync</c> that waited while others expired.</summary>
     public static string RoomByExpiry(PeerId peer) =>

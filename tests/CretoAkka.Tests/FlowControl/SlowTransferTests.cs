@@ -1,0 +1,212 @@
+using Akka.Actor;
+using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Queues;
+using CretoAkka.Tests.Support.Virtual;
+
+namespace CretoAkka.Tests.FlowControl;
+
+/// <summary>Transfers by <c>SendAsync</c> that take several times <c>max-queue-time</c>.</summary>
+[Trait("Decision", "D15")]
+public sealed class SlowTransferTests : IDisposable
+{
+    private const int ChunkBytes = 50_000;
+    private const int ChunksPerSecond = 2;
+    private const int MaxQueueTime = 10;
+
+    private static readonly MessageTraits Bulk = new() { Class = MessageClass.Bulk };
+
+    private readonly VirtualNetwork _network = new() { Seed = 1 };
+    private readonly List<int> _stored = [];
+    private MessageClass? _heartbeats;
+
+    private PeerCircuits A => _network.Nodes["a"].Circuits;
+
+    private PendingLedger Ledger => A.GetMessages("b").Ledger;
+
+    public void Dispose() => _network.Dispose();
+
+    [Theory]
+    [InlineData(MessageClass.Normal)]
+    [InlineData(MessageClass.Bulk)]
+    public void Every_chunk_arrives_over_a_thin_link(MessageClass of)
+    {
+        StartOnThinLink();
+
+        Assert.Null(Produce(150, new() { Class = of }));
+
+        AssertStored(150);
+    }
+
+    [Fact]
+    public void One_message_may_take_longer_than_the_limit_and_a_call_waits_behind_it()
+    {
+        StartOnThinLink(queueSize: 1);
+
+        Assert.Null(Produce(3, Bulk, bytes: 3 * MaxQueueTime * ChunksPerSecond * ChunkBytes));
+
+        AssertStored(3);
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData(MessageClass.Critical)]
+    [InlineData(MessageClass.Normal)]
+    public void A_slow_receiver_slows_the_producer_down_and_gets_every_chunk(MessageClass? heartbeats)
+    {
+        Start(storesIn: Seconds(1.0 / ChunksPerSecond));
+        _network.Limit("a", "b", bytesPerSecond: 1_000_000);
+        _heartbeats = heartbeats;
+
+        Assert.Null(Produce(200, MessageTraits.Default));
+
+        Assert.InRange(_stored.Count, 50, 199);
+        AssertStored(200);
+    }
+
+    [Fact]
+    public void A_peer_that_dies_during_the_transfer_ends_the_wait_after_the_limit_and_a_later_transfer_works()
+    {
+        StartOnThinLink();
+        Assert.Null(Produce(120, Bulk));
+        _network.Freeze("b");
+        var frozenAt = _network.Now;
+
+        Assert.IsType<TimeoutException>(Produce(10, Bulk));
+
+        Assert.InRange((_network.Now - frozenAt).TotalSeconds, MaxQueueTime - 1, MaxQueueTime + 1);
+        _network.PassUntil(() => Ledger.Pending == 0, Seconds(5));
+        _network.Freeze("b", false);
+        _network.PassUntil(() => A.GetState("b") == CircuitState.Closed, Seconds(30));
+        _stored.Clear();
+        Assert.Null(Produce(80, Bulk));
+        _network.PassUntil(() => Ledger.Pending == 0, Seconds(100));
+        Assert.Equal(Enumerable.Range(0, 80), _stored.TakeLast(80));
+    }
+
+    [Fact]
+    public void Acknowledgements_of_another_class_do_not_prolong_the_wait()
+    {
+        StartOnThinLink();
+        A.ForceOpen("b");
+        _heartbeats = MessageClass.Normal;
+        var start = _network.Now;
+
+        Assert.IsType<TimeoutException>(Produce(100, Bulk));
+
+        Assert.InRange((_network.Now - start).TotalSeconds, MaxQueueTime, MaxQueueTime + 1);
+        Assert.InRange(Ledger.Delivered, 5, 20);
+    }
+
+    [Theory]
+    [InlineData(MaxQueueTime / 2)]
+    [InlineData(MaxQueueTime * 2)]
+    public void An_expiry_still_holds(int expiry)
+    {
+        StartOnThinLink();
+        Assert.Null(Produce(60, Bulk with { Expiry = Seconds(expiry) }));
+
+        _network.PassUntil(() => Ledger.Pending == 0, Seconds(expiry + 2));
+
+        Assert.InRange(_stored.Count, (expiry - 2) * ChunksPerSecond, (expiry + 2) * ChunksPerSecond);
+    }
+
+    [Fact]
+    public void An_expiry_still_ends_a_call_that_waits_behind_a_moving_transfer()
+    {
+        StartOnThinLink(queueSize: 1);
+        Assert.Null(Produce(2, Bulk, bytes: 5_000_000));
+        var start = _network.Now;
+
+        Assert.IsType<TimeoutException>(Produce(1, Bulk with { Expiry = Seconds(2 * MaxQueueTime) }));
+
+        Assert.Equal(2 * MaxQueueTime, (_network.Now - start).TotalSeconds, tolerance: 0.1);
+    }
+
+    [Fact]
+    public void Messages_of_Send_keep_their_limit()
+    {
+        StartOnThinLink();
+        for (var i = 0; i < 60; i++)
+            A.Send("b", new byte[ChunkBytes], Bulk);
+
+        Pass(MaxQueueTime + 2);
+
+        Assert.Equal(0, Ledger.Pending);
+        Assert.InRange(Ledger.Expired, 35, 45);
+    }
+
+    [Fact]
+    public void A_stand_in_gets_substitutable_messages_that_are_older_than_the_limit()
+    {
+        StartOnThinLink();
+        var standIn = _network.Start("c").Received;
+        _network.Introduce();
+        Assert.Null(Produce(60, Bulk with { Substitutable = true }));
+        Pass(1.5 * MaxQueueTime);
+
+        _network.Freeze("b");
+        Pass(8);
+
+        Assert.InRange(standIn.Messages.Count, 20, 35);
+    }
+
+    private void StartOnThinLink(int queueSize = 60)
+    {
+        Start(TimeSpan.Zero, queueSize);
+        _network.Limit("a", "b", ChunksPerSecond * ChunkBytes);
+    }
+
+    private void Start(TimeSpan storesIn, int queueSize = 60)
+    {
+        _network.Start("a", hocon: $$"""
+            creto.circuit-breaker.fallback { max-queue-size = {{queueSize}}, max-queue-time = {{MaxQueueTime}}s }
+            """);
+        _network.Start("b", replica: node => Props.Create(() => new Store(_stored, storesIn, node.Time)));
+        _network.Introduce();
+        Pass(3);
+    }
+
+    // Returns the exception that ended the loop, or null.
+    private Exception? Produce(int count, MessageTraits traits, int bytes = ChunkBytes)
+    {
+        for (var i = 0; i < count; i++)
+        {
+            var chunk = new byte[bytes];
+            BitConverter.TryWriteBytes(chunk, i);
+            var call = A.SendAsync("b", chunk, traits).AsTask();
+            _network.Settle();
+            _network.PassUntil(() => call.IsCompleted, Seconds(100), Beat);
+            if (call.Exception is { } failure)
+                return failure.InnerException;
+        }
+        return null;
+    }
+
+    private void AssertStored(int count)
+    {
+        _network.PassUntil(() => _stored.Count == count, Seconds(100), Beat);
+        Assert.Equal(Enumerable.Range(0, count), _stored);
+        Assert.Equal((0, 0), (Ledger.Expired, A.GetStats("b").Trips));
+    }
+
+    private void Pass(double seconds) => _network.Pass(Seconds(seconds), Beat);
+
+    private void Beat()
+    {
+        if (_heartbeats is { } of && _network.Now.Milliseconds == 0)
+            A.Send("b", "heartbeat", new() { Class = of });
+    }
+
+    private sealed class Store : ReceiveActor
+    {
+        public Store(List<int> stored, TimeSpan storesIn, TimeProvider time)
+        {
+            ReceiveAsync<byte[]>(chunk =>
+            {
+                stored.Add(BitConverter.ToInt32(chunk));
+                return Task.Delay(storesIn, time);
+            });
+            Receive<string>(_ => { });
+        }
+    }
+}
