@@ -33,8 +33,10 @@ internal abstract class LinkCircuit(LinkPolicy policy)
     /// </summary>
     public bool NeedsProbeMessage { get => field && Mode == CircuitMode.Automatic; set; }
 
-    /// <summary>Whether the peer has acknowledged a message since the circuit last opened.</summary>
-    public bool HasAcknowledged { get; set; }
+    /// <summary>
+    /// Whether the peer has acknowledged a message while it served a penalty, since the circuit last opened.
+    /// </summary>
+    public bool ReceivesDuringPenalty { get; set; }
 
     /// <summary>
     /// Whether only the window and the drain rate limit the messages of all classes, although the circuit is not
@@ -43,10 +45,11 @@ internal abstract class LinkCircuit(LinkPolicy policy)
     /// <remarks>
     /// Only calls close a circuit that calls have opened. Such a call may be an Ask, and behind a backlog each probe
     /// would fail too. So would the work whose timeouts the application reports. And a peer whose session had failed
-    /// may be needed for the quorum long before its penalty for flapping is over.
+    /// may be needed for the quorum long before its penalty for flapping is over. Without a penalty the circuit closes
+    /// within a few round trips, and on a thin link a backlog would only make its probes fail.
     /// </remarks>
     public bool SendsFreely => Circuit.IsKeptOpenByApplication
-        || (HasAcknowledged && !IsClosed && !Policy.HoldsWhileOpen
+        || (ReceivesDuringPenalty && !IsClosed && !Policy.HoldsWhileOpen
             && Circuit is { Mode: CircuitMode.Automatic, OpenedBy: OutcomeSource.Session });
 
     /// <summary>Whether the application's messages wait. Pings and empty markers still leave.</summary>

@@ -202,7 +202,7 @@ public sealed class OutboundLink<TItem, TPermit>
             _whileOpen.Reset();
         _circuit.NeedsProbeMessage = (_circuit.State, state) is (CircuitState.HalfOpen, CircuitState.Open)
             && Active is { HasUnconfirmed: true };
-        _circuit.HasAcknowledged &= state != CircuitState.Open;
+        _circuit.ReceivesDuringPenalty &= state != CircuitState.Open;
         _markers.StartGeneration();
         _pings.Enter(state, _restarts.IsDistrusted, now);
         _circuit.State = state;
@@ -272,7 +272,7 @@ public sealed class OutboundLink<TItem, TPermit>
                 var hasTakenMessage = hasConfirmed || (hasDelivered && acknowledgement.WaitingMarker == 0);
                 if (answersMarker || hasTakenMessage)
                     _excuse.OnAnswer();
-                _circuit.HasAcknowledged |= hasTakenMessage;
+                _circuit.ReceivesDuringPenalty |= hasTakenMessage && now < _pings.PenaltyEndsAt;
                 foreach (var marker in markers)
                     Settle(marker, now);
                 if (!IsTargetStuck && _markers.SucceedExcused(acknowledgement.Marker, now))

@@ -135,6 +135,34 @@ public sealed class ReceivingPeerTests : IDisposable
         Assert.Equal((CircuitState.Closed, 1), (State, A.GetStats("b").Trips));
     }
 
+    [Theory]
+    [InlineData(30_000, MessageClass.Bulk)]
+    [InlineData(70_000, MessageClass.Normal)]
+    [InlineData(90_000, MessageClass.Normal)]
+    [InlineData(125_000, MessageClass.Normal)]
+    public void Each_of_two_pauses_on_a_thin_uplink_opens_the_circuit_once(int bytesPerSecond, MessageClass of)
+    {
+        Start();
+        _network.Limit("a", "b", bytesPerSecond);
+        for (var pause = 1; pause <= 2; pause++)
+        {
+            _network.Freeze("b");
+            PassWithVotes(6);
+            SendEntries(Megabyte, new() { Class = of });
+            _network.Freeze("b", false);
+
+            PassWithVotes(60);
+
+            Assert.Equal((pause * Megabyte, pause), (Entries, A.GetStats("b").Trips));
+        }
+
+        void PassWithVotes(double seconds) => _network.Pass(Seconds(seconds), () =>
+        {
+            if (_network.Now.Milliseconds % 100 == 0)
+                A.Send("b", new string('v', 100), new() { Class = MessageClass.Critical });
+        });
+    }
+
     private void Start(string hocon = "")
     {
         _network.Start("a", hocon: hocon);
