@@ -483,6 +483,8 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         var stream = _streams[report.Class.Index];
         var (deferral, delivered, carried) = (stream.Deferral, _delivered, stream.CarriedBytes);
         var (segments, bytes) = stream.OnReport(report, _settle, Policy, now);
+        if (!IsClosed && !Outbox.Circuit.Circuit.IsKeptOpenByApplication)
+            stream.Window.OnOutage(now);
         var isBusy = stream.BytesInFlight > Policy.WindowBytes || IsBacklogged(stream);
         stream.Window.OnAck(segments, stream.CarriedBytes - carried, isBusy, Policy, _roundTrip.Value, now);
         AcknowledgedBytes += bytes;

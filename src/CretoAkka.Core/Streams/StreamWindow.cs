@@ -39,15 +39,19 @@ internal sealed class StreamWindow(bool isBulk)
     private (TimeSpan Start, long Bytes) _current;
     private long _earlierBytes;
     private long _wanted;
+    private long _kept;
     private bool _isRefilling;
     private TimeSpan? _busySince;
+    private TimeSpan? _outageAt;
 
     /// <summary>Returns how long some bytes take on the slowest link that is assumed.</summary>
     public static TimeSpan TimeOnSlowLink(int bytes) => TimeSpan.FromSeconds((double)bytes / SlowLinkRate);
 
     public int Bytes(SessionPolicy policy) => (int)Math.Max(
         isBulk ? Math.Min(MinBulkBytes, policy.WindowBytes) : policy.WindowBytes,
-        Math.Min(Math.Max(policy.WindowBytes, policy.WindowMaxBytes), _isRefilling ? _wanted / 2 : _wanted));
+        Math.Min(
+            Math.Max(policy.WindowBytes, policy.WindowMaxBytes),
+            _isRefilling ? _wanted / 2 : Math.Max(_wanted, _kept)));
 
     public int Messages(SessionPolicy policy) => policy.WindowMessagesGrow
         ? (int)Math.Max(policy.WindowMessages, (long)policy.WindowMessages * Bytes(policy) / policy.WindowBytes)
@@ -60,6 +64,13 @@ internal sealed class StreamWindow(bool isBulk)
     /// </remarks>
     public void OnDrained() => _isRefilling = isBulk;
 
+    /// <summary>Records that the next acknowledgement belongs to an outage. The window keeps no size from it.</summary>
+    /// <remarks>
+    /// A peer that returns acknowledges a whole window and its backlog at once. The window would grow with each outage,
+    /// and take ever more votes out of the queue, where newer ones could have replaced them.
+    /// </remarks>
+    public void OnOutage(TimeSpan now) => _outageAt = now;
+
     /// <summary>Resizes the window after an acknowledgement. The acknowledgement may cover nothing new.</summary>
     public void OnAck(int messages, long bytes, bool isBusy, SessionPolicy policy, TimeSpan roundTrip, TimeSpan now)
     {
@@ -70,12 +81,13 @@ internal sealed class StreamWindow(bool isBulk)
         _isRefilling &= bytes == 0;
         var period = Times.Max(MinPeriod, 2 * roundTrip);
         var acknowledged = Add(bytes, period, now);
-        var wanted = Math.Max(
+        _wanted = Math.Max(
             (long)(acknowledged * (2 * roundTrip / period)),
             Math.Min(MaxShortLinkBytes, isBulk ? acknowledged / BulkShareOfPeriod : acknowledged));
-        wanted = Math.Max(wanted, (long)Math.Min(policy.WindowBytes, SlowLinkRate * period.TotalSeconds));
+        _wanted = Math.Max(_wanted, (long)Math.Min(policy.WindowBytes, SlowLinkRate * period.TotalSeconds));
         _busySince = isBusy ? _busySince ?? now : null;
-        _wanted = isBulk || now - _busySince >= period ? wanted : Math.Max(_wanted, wanted);
+        var forgets = isBulk || now - _busySince >= period || now - _outageAt < period;
+        _kept = forgets ? 0 : Math.Max(_kept, _wanted);
     }
 
     // Adds acknowledged bytes, and returns the total acknowledged within the last period.

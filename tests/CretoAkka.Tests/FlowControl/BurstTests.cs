@@ -64,9 +64,50 @@ public sealed class BurstTests : IDisposable
         Assert.InRange(_slowestVote, Ms(roundTrip / 2), Ms(thinner == 100 ? 1400 : 3 * roundTrip));
     }
 
+    [Fact]
+    public void Blocks_stay_fast_while_calls_keep_the_circuit_open()
+    {
+        StartWithBlocks(roundTrip: 100);
+        for (var i = 0; i < 5; i++)
+            _ = A.TryExecuteAsync("b", static _ => Task.FromException<int>(new IOException())).AsTask();
+        Rest(1);
+
+        Assert.InRange(Block(Megabyte), TimeSpan.Zero, 1.25 * Plain(100));
+        Assert.Equal(1, A.GetStats("b").Trips);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(6)]
+    public void The_backlogs_of_a_peer_that_flaps_do_not_enlarge_its_window(int secondsBetween)
+    {
+        Start(roundTrip: 10);
+        for (var outage = 0; outage < 4; outage++)
+        {
+            _network.Freeze("b");
+            _network.Pass(Seconds(2), SendVotes);
+            Assert.InRange(A.GetMessages("b").Outstanding, 100, 140); // The smallest window holds 128 KiB.
+            _network.Freeze("b", false);
+            _network.Pass(Seconds(secondsBetween), SendVotes);
+        }
+
+        void SendVotes()
+        {
+            for (var i = 0; i < 8; i++)
+                A.Send("b", new byte[1000], new() { SupersedeKey = $"{++_sent % 64}", Version = _sent });
+        }
+    }
+
     private static TimeSpan Plain(int roundTrip) => Ms(roundTrip / 2) + Seconds(Megabyte / BytesPerSecond);
 
     private void StartWithBlocks(int roundTrip, int partBytes = 50_000, MessageClass of = MessageClass.Normal)
+    {
+        Start(roundTrip);
+        Block(Megabyte, partBytes, of);
+        Block(Megabyte, partBytes, of);
+    }
+
+    private void Start(int roundTrip)
     {
         _network.Start("a");
         _network.Start("b");
@@ -74,8 +115,6 @@ public sealed class BurstTests : IDisposable
         _network.Limit("a", "b", BytesPerSecond);
         _network.Introduce();
         Rest(2);
-        Block(Megabyte, partBytes, of);
-        Block(Megabyte, partBytes, of);
     }
 
     // Returns how long the block took. A rest follows.
