@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Akka.Actor;
 using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Gates;
 using CretoAkka.Latency;
 
 namespace CretoAkka;
@@ -21,13 +22,13 @@ public readonly record struct PeerCircuit
     public PeerId Peer { get; }
 
     /// <summary>The state of the circuit.</summary>
-    public CircuitState State => _circuits.GetState(Peer);
+    public CircuitState State => Stats.State;
 
     /// <summary>The state and the counters of the circuit.</summary>
-    public CircuitStats Stats => _circuits.GetStats(Peer);
+    public CircuitStats Stats => _circuits.GateForHandle(Peer).Stats();
 
     /// <summary>The latest latencies of the peer, and the timeout that applies to its calls now.</summary>
-    public LatencyStats Latency => _circuits.GetLatencyStats(Peer);
+    public LatencyStats Latency => _circuits.GateForHandle(Peer).LatencyStats;
 
     /// <summary>The number of messages that wait for the peer, and the outcomes of earlier messages.</summary>
     public MessageStats Messages => _circuits.GetMessages(Peer);

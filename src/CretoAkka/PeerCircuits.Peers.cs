@@ -203,6 +203,8 @@ public sealed partial class PeerCircuits
 
     internal CircuitGate? Find(PeerId peer) => _peers.Find(peer);
 
+    internal CircuitGate GateForHandle(PeerId peer) => _peers.Peek(peer, forCall: true) ?? throw _peers.Full(peer);
+
     private CircuitGate GateForQuery(PeerId peer) => _peers.Peek(peer) ?? throw _peers.Full(peer);
 
     private PeerReport Report(CircuitGate gate) =>

@@ -118,7 +118,7 @@ internal sealed class ClientCalls(PeerTable peers, CallRunner calls, SlotTable s
     {
         try
         {
-            return peers.GetOrAdd(peer);
+            return peers.GetOrAddCallee(peer);
         }
         catch (InvalidOperationException notAdded)
         {

@@ -14,19 +14,10 @@ public sealed class ShownOutputTests
             .Replace("2551", $"{NodeFiles.FreePort()}", StringComparison.Ordinal)
             .Replace("2552", $"{NodeFiles.FreePort()}", StringComparison.Ordinal);
 
-        await using var program = Start(new Snippet(code));
+        await using var program = new Snippet(code).Start(AppContext.BaseDirectory);
         var status = await program.ExitAsync();
 
         Assert.Equal(shown, program.Output.Where(shown.Contains));
         Assert.Equal(0, status);
-    }
-
-    // The program is saved next to this assembly, so that it finds the same dependencies.
-    private static ChildProcess Start(Snippet snippet)
-    {
-        var program = Path.Combine(AppContext.BaseDirectory, "ShownProgram.exe");
-        var runtime = Path.ChangeExtension(typeof(Snippet).Assembly.Location, "runtimeconfig.json");
-        snippet.Save(program);
-        return new("dotnet", ["exec", "--runtimeconfig", runtime, program]);
     }
 }

@@ -78,6 +78,15 @@ internal sealed class Snippet
         return new(fence.Text, fence.ToString(), replica?.Text ?? "");
     }
 
+    /// <summary>Compiles several examples as one program, which runs their statements in order.</summary>
+    public static Snippet Joined(IEnumerable<string> examples)
+    {
+        var units = examples.Select(code => CSharpSyntaxTree.ParseText(code + "\n").GetCompilationUnitRoot()).ToList();
+        var usings = units.SelectMany(unit => unit.Usings).Select(line => line.ToString());
+        var members = units.SelectMany(unit => unit.Members).OrderBy(member => member is not GlobalStatementSyntax);
+        return new(string.Join('\n', usings.Distinct().Concat(members.Select(member => member.ToFullString()))));
+    }
+
     /// <summary>Returns the compiler's errors and warnings, except the allowed ones.</summary>
     public IEnumerable<string> Faults() =>
         from diagnostic in _compilation.GetDiagnostics()
@@ -85,8 +94,16 @@ internal sealed class Snippet
             && !Allowed.Contains(diagnostic.Id, StringComparer.Ordinal)
         select diagnostic.ToString();
 
-    /// <summary>Writes the compiled example to a file.</summary>
-    public void Save(string path) => Assert.True(_compilation.Emit(path).Success);
+    /// <summary>Runs the example as a program in a folder.</summary>
+    public ChildProcess Start(string folder, params string[] arguments)
+    {
+        // The program is saved next to this assembly, so that it finds the same dependencies.
+        var program = Path.Combine(AppContext.BaseDirectory, $"{_compilation.AssemblyName}.exe");
+        var runtime = Path.ChangeExtension(typeof(Snippet).Assembly.Location, "runtimeconfig.json");
+        Assert.True(File.Exists(program) || _compilation.Emit(program).Success, string.Join('\n', Faults()));
+        return new(
+            "dotnet", ["exec", "--runtimeconfig", runtime, program, .. arguments], p => p.WorkingDirectory = folder);
+    }
 
     /// <summary>Returns the example's tests. Each runs on a new instance of its class.</summary>
     public IEnumerable<(string Name, Action Run)> Tests()

@@ -23,8 +23,8 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
     private readonly LinkedList<Entry> _entries = [];
     private readonly Dictionary<PeerId, LinkedListNode<Entry>> _nodes = [];
 
-    /// <summary>The names of the peers.</summary>
-    public IEnumerable<PeerId> Names => _nodes.Keys;
+    /// <summary>The peers, in no particular order.</summary>
+    public IEnumerable<Peer> Peers => _entries.Select(static entry => entry.Gate.Peer);
 
     /// <summary>Whether a peer was added on first use.</summary>
     public bool Contains(PeerId peer) => _nodes.ContainsKey(peer);
@@ -41,15 +41,17 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
             return;
         _entries.Remove(node);
         node.Value.Gate.Peer.OnSolicited();
+        node.Value.Gate.Peer.IsService = false;
     }
 
     /// <summary>
     /// Examines a limited number of peers, and returns one that is gone or else the idle one that was least recently
     /// used. An idle peer whose latest use failed is the last choice. Returns null if it finds none.
     /// </summary>
+    /// <param name="helps">Whether the place of a peer is of use.</param>
     /// <param name="mayBeIdle">Whether an idle peer will do.</param>
     /// <param name="now">The current time.</param>
-    public CircuitGate? FindReplaceable(bool mayBeIdle, TimeSpan now)
+    public CircuitGate? FindReplaceable(Func<Peer, bool> helps, bool mayBeIdle, TimeSpan now)
     {
         var called = calls.Called();
         CircuitGate? idle = null;
@@ -57,7 +59,7 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
         {
             var node = _entries.First!;
             var gate = node.Value.Gate;
-            var mayLeave = MayLeave(gate) && !called.Contains(gate);
+            var mayLeave = helps(gate.Peer) && MayLeave(gate) && !called.Contains(gate);
             if (mayLeave && IsGone(gate, now))
                 return gate;
             _entries.RemoveFirst();

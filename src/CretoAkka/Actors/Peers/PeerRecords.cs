@@ -34,9 +34,9 @@ internal sealed class PeerRecords(TimeSpan retain, int maxCount)
         where now < pair.Value.Until
         select (pair.Key, pair.Value.Record.Circuit);
 
-    /// <summary>Returns whether a peer took messages before its removal. False once its record has expired.</summary>
-    public bool HadAddress(PeerId peer, TimeSpan now) =>
-        _records.TryGetValue(peer, out var kept) && now < kept.Until && kept.Record.HadAddress;
+    /// <summary>Returns the record of a peer; null if it has expired.</summary>
+    public CircuitRecord? Find(PeerId peer, TimeSpan now) =>
+        _records.TryGetValue(peer, out var kept) && now < kept.Until ? kept.Record : null;
 
     /// <summary>Removes and returns the record of a peer that comes back; null if it has expired.</summary>
     public CircuitRecord? Remove(PeerId peer, TimeSpan now) =>

@@ -199,7 +199,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     {
         if (_names.Of(message, Sender) is not { } peer)
             return;
-        if (_peers.Find(peer) is { } known)
+        if (_peers.Find(peer) is { Peer.IsService: false } known)
             ForwardInbound(message, known.Peer);
         else if (TryAddInbound(peer))
             HandleInbound(message); // Again, so that the new peer learns where the message came from.

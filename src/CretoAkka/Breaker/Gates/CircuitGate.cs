@@ -882,4 +882,7 @@ internal sealed record CircuitRecord(Circuit Circuit, OutcomeAverage Average, Ou
 {
     /// <inheritdoc cref="Peer.HadAddress"/>
     public bool HadAddress { get; init; }
+
+    /// <inheritdoc cref="Peer.IsService"/>
+    public bool WasService { get; init; }
 }

@@ -63,6 +63,16 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// <summary>Whether messages can be sent to the peer. False if the peer is used only for calls.</summary>
     public bool TakesMessages => Address is not null || OwnTransport is not null;
 
+    /// <summary>
+    /// Whether a call has created the peer although it was no member, and it neither sends nor takes messages. Such a
+    /// peer takes no place in <c>max-unknown-peers</c>.
+    /// </summary>
+    public bool IsService
+    {
+        get => Volatile.Read(ref field) && !TakesMessages;
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>Whether messages to the peer are numbered and acknowledged.</summary>
     public bool HasSession => Settings.Session && OwnTransport is not { CarriesSessions: false };
 
