@@ -68,4 +68,12 @@ public sealed record PeerReport(
     /// Otherwise null. Also null if the peer has never answered.
     /// </summary>
     public TimeSpan? SilentFor { get; init; }
+
+    /// <summary>
+    /// Whether the peer does not answer: <see cref="SilentFor"/> has a value, its session has not begun, or its target
+    /// actor is stuck. A peer whose session works is not silent, even if failed calls have opened its circuit.
+    /// </summary>
+    public bool IsSilent => SilentFor is not null
+        || (Address is not null && Settings.Session && !Messages.IsEstablished)
+        || Stats.Outage is { Failure: FailureCause.Stuck };
 }
