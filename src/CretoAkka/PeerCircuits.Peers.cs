@@ -237,6 +237,8 @@ public sealed partial class PeerCircuits
             Mode: CircuitMode.Automatic,
             LastFailure: FailureCause.Unacknowledged or FailureCause.Timeout or FailureCause.Disconnected,
         };
+        // If a peer has a session, calls that time out do not show that it is silent.
+        hasTripped &= !gate.Peer.IsPinged || gate.Circuit.OpenedBy == OutcomeSource.Session;
         return isOverdue || hasTripped ? now - lastAnswerAt : null;
     }
 }
