@@ -207,6 +207,23 @@ public sealed class PrimarySuspicionTests : FourMembersTest
         Assert.Empty(Network.LogOf<SessionProtocol.PrimaryReport>("b"));
     }
 
+    [Theory]
+    [InlineData("b", 1, 1)]
+    [InlineData("b", 0, 1)]
+    [InlineData("a", 0, 1)]
+    [InlineData("a", 1, 0)]
+    public void A_view_that_does_not_grow_gets_one_warning_unless_the_call_is_repeated(
+        string primary, long view, int warnings)
+    {
+        Start();
+
+        Lead(primary, view);
+        Lead(primary, view);
+        Network.Settle();
+
+        Assert.Equal(warnings, WarningsOf("c", "SetPrimary"));
+    }
+
     private void Start(bool hasKeys = true, FaultModel model = FaultModel.Byzantine)
     {
         StartMembers(hasKeys, model: model, started: node => node.System.EventStream.Subscribe(
@@ -236,6 +253,9 @@ public sealed class PrimarySuspicionTests : FourMembersTest
         if (e is PrimarySuspected or PrimarySuspicionEnded)
             _events[node].Add(e);
     }
+
+    private int WarningsOf(string node, string text) =>
+        Network.Nodes[node].Warnings.Count(line => line.Contains(text, StringComparison.Ordinal));
 
     private bool IsSuspectedBy(string node) => _events[node] is [.., PrimarySuspected];
 }
