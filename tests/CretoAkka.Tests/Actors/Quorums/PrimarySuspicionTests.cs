@@ -224,6 +224,29 @@ public sealed class PrimarySuspicionTests : FourMembersTest
         Assert.Equal(warnings, WarningsOf("c", "SetPrimary"));
     }
 
+    [Fact]
+    public void A_dead_member_gets_advice_in_each_of_its_turns_and_one_warning_for_each_outage()
+    {
+        Start();
+        var view = 1;
+        for (var outage = 1; outage <= 2; outage++)
+        {
+            Network.Nodes["a"].IsPaused = true;
+            Network.PassUntil(() => IsSuspectedBy("b"), KeepAlive + (T * 2));
+            _events["b"].Clear();
+            for (var turn = 0; turn < 10; turn++)
+            {
+                Lead(turn % 2 == 0 ? "c" : "a", ++view);
+                Network.Pass(Ms(200));
+            }
+
+            Assert.Equal(5, _events["b"].OfType<PrimarySuspected>().Count());
+            Assert.Equal(outage, WarningsOf("b", "seems to have failed"));
+            Network.Nodes["a"].IsPaused = false;
+            Network.Pass(OpenTimeout + KeepAlive);
+        }
+    }
+
     private void Start(bool hasKeys = true, FaultModel model = FaultModel.Byzantine)
     {
         StartMembers(hasKeys, model: model, started: node => node.System.EventStream.Subscribe(
