@@ -247,6 +247,28 @@ public sealed class PrimarySuspicionTests : FourMembersTest
         }
     }
 
+    [Theory]
+    [InlineData(FaultModel.Byzantine, true, true)]
+    [InlineData(FaultModel.Byzantine, false, false)]
+    [InlineData(FaultModel.Crash, true, false)]
+    public void A_new_process_believes_more_than_f_Byzantine_members_about_a_primary_that_it_has_never_heard(
+        FaultModel model, bool doBothReport, bool isAdvised)
+    {
+        StartMembers(hasKeys: true, model: model);
+        Network.Pass(Ms(3000));
+        Network.Nodes["b"].Kill();
+        foreach (var node in doBothReport ? "bcd" : "bc")
+            Network.Wire("a", $"{node}").IsCut = true;
+        var restarted = StartMember("b", model: model);
+        Network.Introduce();
+        Lead("a", 1);
+
+        Network.Pass(KeepAlive + (T * 2) + Ms(1000));
+
+        Assert.Equal(CircuitState.Closed, restarted.Circuits.GetState(A));
+        Assert.Equal(isAdvised, restarted.EventsOf<PrimarySuspected>().Count > 0);
+    }
+
     private void Start(bool hasKeys = true, FaultModel model = FaultModel.Byzantine)
     {
         StartMembers(hasKeys, model: model, started: node => node.System.EventStream.Subscribe(
