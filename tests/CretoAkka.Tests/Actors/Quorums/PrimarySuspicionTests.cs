@@ -259,11 +259,13 @@ public sealed class PrimarySuspicionTests : FourMembersTest
         Network.Nodes["b"].Kill();
         foreach (var node in doBothReport ? "bcd" : "bc")
             Network.Wire("a", $"{node}").IsCut = true;
-        var restarted = StartMember("b", model: model);
+        Network.Pass(KeepAlive + (T * 2));
+        var restarted = Network.Start("b", hocon: $"creto.quorum.fault-model = {model.ToString().ToLowerInvariant()}");
+        restarted.Circuits.SetMembership(1, Names.Select(name => (PeerId)name));
         Network.Introduce();
         Lead("a", 1);
 
-        Network.Pass(KeepAlive + (T * 2) + Ms(1000));
+        Network.Pass(Ms(4000));
 
         Assert.Equal(CircuitState.Closed, restarted.Circuits.GetState(A));
         Assert.Equal(isAdvised, restarted.EventsOf<PrimarySuspected>().Count > 0);

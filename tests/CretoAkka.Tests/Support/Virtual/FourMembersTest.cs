@@ -24,19 +24,12 @@ public abstract class FourMembersTest : VirtualNetworkTest
                 Keys[name].PrivateKey, Names.ToDictionary(n => (PeerId)n, n => Keys[n].PublicKey));
         foreach (var name in Names)
         {
-            var node = StartMember(name, session, model);
+            var settings = With(session ?? (static s => s));
+            var node = Network.Start(name, settings with { Quorum = settings.Quorum with { FaultModel = model } });
+            node.Circuits.SetMembership(1, Names.Select(n => (PeerId)n));
             started?.Invoke(node);
         }
         Network.Introduce();
-    }
-
-    private protected VirtualNode StartMember(
-        string name, Func<SessionSettings, SessionSettings>? session = null, FaultModel model = FaultModel.Byzantine)
-    {
-        var settings = With(session ?? (static s => s));
-        var node = Network.Start(name, settings with { Quorum = settings.Quorum with { FaultModel = model } });
-        node.Circuits.SetMembership(1, Names.Select(n => (PeerId)n));
-        return node;
     }
 
     /// <summary>Makes a member send a report, regardless of the state of its circuits.</summary>
