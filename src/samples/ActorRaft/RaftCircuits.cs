@@ -29,7 +29,7 @@ public static class RaftCircuits
 }
 
 /// <summary>Tells the library who leads, and lets the followers stand in turn when it suspects that leader.</summary>
-public sealed class RaftAdvisor : ReceiveActor
+public sealed class RaftAdvisor : ReceiveActor, IWithTimers
 {
     private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(150);
 
@@ -37,8 +37,16 @@ public sealed class RaftAdvisor : ReceiveActor
     {
         var circuits = PeerCircuits.Get(Context.System);
         Receive<LeaderChanged>(e => circuits.SetPrimary(PeerCircuits.PeerOf(e.Leader) ?? circuits.Self, e.Term));
+        Receive<QuorumProtocol.PrimarySuspicionEnded>(_ => Timers.CancelAll());
         Receive<QuorumProtocol.PrimarySuspected>(advice =>
         {
+            // Failed calls cause advice too. Keep a leader that still answers, and look again later.
+            if (circuits.FindPeer(advice.Primary) is { IsSilent: false })
+            {
+                Timers.StartSingleTimer("advice", advice, Turn);
+                return;
+            }
+
             // If all followers stood at once, they would split the vote.
             var followers = members.Where(name => name != advice.Primary.Value).Order(StringComparer.Ordinal).ToList();
             var position = (followers.IndexOf(circuits.Self.Value) + advice.View) % followers.Count;
@@ -46,10 +54,13 @@ public sealed class RaftAdvisor : ReceiveActor
         });
     }
 
+    public ITimerScheduler Timers { get; set; } = null!;
+
     public static void Attach(ActorSystem system, IActorRef raft, string[] members)
     {
         var advisor = system.ActorOf(Props.Create(() => new RaftAdvisor(raft, members)), "advisor");
         system.EventStream.Subscribe(advisor, typeof(LeaderChanged));
         system.EventStream.Subscribe(advisor, typeof(QuorumProtocol.PrimarySuspected));
+        system.EventStream.Subscribe(advisor, typeof(QuorumProtocol.PrimarySuspicionEnded));
     }
 }

@@ -1,5 +1,6 @@
 using ActorRaft;
 using Akka.Actor;
+using CretoAkka.Calls;
 using CretoAkka.Configuration;
 using static ActorRaft.RaftProtocol;
 
@@ -25,6 +26,22 @@ public class ElectionTests
 
         Assert.Equivalent(guide.ToSettings(), sample.ToSettings(), strict: true);
     }
+
+    [Fact]
+    public void Calls_that_fail_to_each_leader_cause_no_election() =>
+        Assert.Empty(SeedsWithElection(raft => raft.OnStep = () => TimeOutCallsToLeader(raft)));
+
+    [Fact]
+    public void Advice_that_came_from_failed_calls_replaces_the_leader_once_it_hangs() => Assert.All(Seeds, seed =>
+    {
+        using var raft = new VirtualRaft(new(seed) { ElectionTimeout = Seconds(5) });
+        raft.OnStep = () => TimeOutCallsToLeader(raft);
+        raft.Pass(2000);
+
+        raft.Network.Nodes[raft.Leader].IsPaused = true;
+
+        Assert.InRange(raft.PassUntilCommit(), TimeSpan.Zero, Seconds(3));
+    });
 
     [Fact]
     public void A_reset_connection_causes_no_election() =>
@@ -194,6 +211,13 @@ public class ElectionTests
         var follower = raft.AnyBut(raft.Leader);
         raft.Network.Wire(raft.Leader, follower).IsCut = true;
         raft.Network.Wire(follower, raft.Leader).IsCut = raft.Random.Next(2) == 0;
+    }
+
+    private static void TimeOutCallsToLeader(VirtualRaft raft)
+    {
+        var (never, options) = (new TaskCompletionSource<int>().Task, new CallOptions { Timeout = Ms(200) });
+        foreach (var circuits in raft.Followers.Select(name => raft.Network.Nodes[name].Circuits))
+            _ = circuits.TryExecuteAsync(raft.Leader, _ => never, options: options).AsTask();
     }
 
     private List<int> SeedsWithElection(Action<VirtualRaft> fault) => Seeds.ToList().FindAll(seed =>
