@@ -87,7 +87,8 @@ internal sealed class StreamWindow(bool isBulk)
         _wanted = Math.Max(_wanted, (long)Math.Min(policy.WindowBytes, SlowLinkRate * period.TotalSeconds));
         _busySince = isBusy ? _busySince ?? now : null;
         var forgets = isBulk || now - _busySince >= period || now - _outageAt < period;
-        _kept = forgets ? 0 : Math.Max(_kept, _wanted);
+        // A burst that has ended may have taken only a part of the period, so all of it counts.
+        _kept = forgets ? 0 : Math.Max(_kept, isBusy ? _wanted : acknowledged);
     }
 
     // Adds acknowledged bytes, and returns the total acknowledged within the last period.

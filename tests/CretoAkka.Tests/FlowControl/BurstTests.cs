@@ -35,6 +35,23 @@ public sealed class BurstTests : IDisposable
         Assert.InRange(Block(Megabyte, partBytes, of), TimeSpan.Zero, 1.25 * Plain(roundTrip));
     }
 
+    [Theory]
+    [InlineData(20)]
+    [InlineData(40)]
+    public void On_a_fast_link_with_a_short_round_trip_a_block_leaves_at_once(int roundTrip)
+    {
+        Start(roundTrip);
+        _network.Limit("a", "b", 10 * BytesPerSecond);
+        Block(2 * Megabyte);
+        Block(2 * Megabyte);
+
+        for (var part = 0; part < 40; part++)
+            A.Send("b", new byte[50_000]);
+        _network.Settle();
+
+        Assert.Equal(0, A.GetMessages("b").Queued);
+    }
+
     [Fact]
     public void Neither_small_blocks_nor_a_long_rest_slow_down_the_next_large_block()
     {
