@@ -142,6 +142,9 @@ public sealed class OutboundQueue<TItem>
         return (queue.Droppable, queue.Footprint - queue.ReservedFootprint);
     }
 
+    /// <summary>Returns whether a reserved message of a class is waiting.</summary>
+    internal bool HasReserved(MessageClass of) => _classes[of.Index] is var queue && queue.Waiting > queue.Droppable;
+
     /// <inheritdoc cref="ClassQueue{TItem}.AgedOut"/>
     internal long AgedOut => _critical.AgedOut + _normal.AgedOut + _bulk.AgedOut;
 

@@ -63,6 +63,40 @@ public sealed class SlowTransferTests : IDisposable
         AssertStored(200);
     }
 
+    [Theory]
+    [InlineData(ChunkBytes)]
+    [InlineData(2000)]
+    public void A_transfer_goes_on_while_the_receiver_works_through_a_mailbox_that_one_message_has_filled(int bytes)
+    {
+        Start(storesIn: Seconds(1.0 / ChunksPerSecond));
+        _network.Limit("a", "b", bytesPerSecond: 1_000_000);
+        using var timer = _network.Nodes["a"].Time.CreateTimer(
+            _ => A.Send("b", "takes the queue along"), null, Seconds(3), Timeout.InfiniteTimeSpan);
+
+        Assert.Null(Produce(400, MessageTraits.Default, bytes));
+
+        Assert.InRange(_stored.Count, 100, 399);
+        AssertStored(400);
+    }
+
+    [Fact]
+    public void A_call_does_not_wait_for_ever_behind_a_standing_backlog_of_other_messages()
+    {
+        StartOnThinLink();
+        _network.Pass(Seconds(1), Refill);
+
+        var call = A.SendAsync("b", new byte[4]).AsTask();
+        _network.PassUntil(() => _stored.Count == 1, Seconds(2 * MaxQueueTime), Refill);
+
+        Assert.True(call.IsCompletedSuccessfully);
+
+        void Refill()
+        {
+            for (var waiting = A.GetMessages("b").Queued; waiting < 400; waiting++)
+                A.Send("b", new string('x', 1000));
+        }
+    }
+
     [Fact]
     public void A_peer_that_dies_during_the_transfer_ends_the_wait_after_the_limit_and_a_later_transfer_works()
     {
@@ -184,7 +218,7 @@ public sealed class SlowTransferTests : IDisposable
 
     private void AssertStored(int count)
     {
-        _network.PassUntil(() => _stored.Count == count, Seconds(100), Beat);
+        _network.PassUntil(() => _stored.Count == count, Seconds(200), Beat);
         Assert.Equal(Enumerable.Range(0, count), _stored);
         Assert.Equal((0, 0), (Ledger.Expired, A.GetStats("b").Trips));
     }

@@ -113,7 +113,8 @@ internal sealed class WaitingSenders(
 
     private bool TryAdmit(Queue<Waiter> waiters, TimeSpan now, [NotNullWhen(true)] out Send? message)
     {
-        bool EndsItsWait(Waiter waiter) => waiter.Message.Request!.IsOver || waiters == _unmeasured || HasRoom(waiter);
+        bool EndsItsWait(Waiter waiter) => waiter.Message.Request!.IsOver || waiters == _unmeasured
+            || HasRoom(waiter) || IsOverdue(waiter, now);
 
         while (waiters.TryPeek(out var first) && EndsItsWait(first))
         {
@@ -141,6 +142,12 @@ internal sealed class WaitingSenders(
     private bool HasRoom(Waiter waiter) => waiter.Message.Traits!.Substitutable && !view.Circuit.AdmitsFreely
         ? HasRoomAtRouter(waiter.Bytes)
         : limits.HasRoomFor(waiter.Message.Traits.Class, waiter.Bytes);
+
+    // A working peer may leave no room for longer than max-queue-time: other messages keep the queue full, or its
+    // target works through a long mailbox. Calls then pass one at a time, and each ack renews the next wait.
+    private bool IsOverdue(Waiter waiter, TimeSpan now) => now - waiter.Since >= node.Settings.Fallback.MaxQueueTime / 2
+        && view.Circuit.AdmitsFreely
+        && !queue.HasReserved(waiter.Message.Traits!.Class);
 
     private bool HasRoomAtRouter(int bytes)
     {
