@@ -65,6 +65,9 @@ internal sealed class MeasuredLinks(IPeerLinks links) : IPeerLinks
         links.SetPrimary(replica, view);
     }
 
+    /// <inheritdoc/>
+    public bool FailsOnlyCalls(string replica) => links.FailsOnlyCalls(replica);
+
     private async Task SendLaterAsync(Action send)
     {
         if (Delay is var delay && delay > TimeSpan.Zero)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using Akka.Actor;
+using CretoAkka.Core.Circuits;
 using CretoAkka.Quorums;
 
 namespace CretoAkka.Replicas.Actors;
@@ -87,6 +88,13 @@ internal sealed class CircuitLinks(ExtendedActorSystem system, PeerCircuits circ
                 circuits.SetPrimary(replica, view);
         }
     }
+
+    /// <inheritdoc/>
+    public bool FailsOnlyCalls(string replica) => circuits.FindPeer(replica) is
+    {
+        IsSilent: false,
+        Stats: { Mode: not CircuitMode.Quarantined, Outage.Failure: FailureCause.Timeout or FailureCause.Exception },
+    };
 
     private sealed record NamedPrimary(string Replica, long View);
 }

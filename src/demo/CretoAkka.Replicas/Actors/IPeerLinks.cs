@@ -42,4 +42,7 @@ internal interface IPeerLinks
     void SetPrimary(string replica, long view)
     {
     }
+
+    /// <summary>Returns whether a replica answers messages, and is cut off only because calls fail.</summary>
+    bool FailsOnlyCalls(string replica) => false;
 }

@@ -55,8 +55,8 @@ internal sealed class ReplicaActor : ReceiveActor, IWithTimers
         Receive<GetProgress>(_ => Sender.Tell(
             new ReplicaProgress(_replica.Mode, _replica.Executed, _replica.ExecutedElsewhere)));
         Receive<CircuitProtocol.PeerRecovered>(e => Step(new ReplicaInput.PeerRecovered(e.Peer.Value)));
-        Receive<QuorumProtocol.PrimarySuspected>(e => Step(new ReplicaInput.PrimarySuspected(e.View, true)));
-        Receive<QuorumProtocol.PrimarySuspicionEnded>(e => Step(new ReplicaInput.PrimarySuspected(e.View, false)));
+        Receive<QuorumProtocol.PrimarySuspected>(OnAdvice);
+        Receive<QuorumProtocol.PrimarySuspicionEnded>(OnAdviceEnded);
         Receive<CircuitProtocol.MessageRefused>(OnRefused);
         Receive<Tick>(_ => Step(ReplicaInput.Tick.Instance));
         Receive<Written>(written => written.Life == life, _ => Write(_outputs.Written()));
@@ -97,6 +97,22 @@ internal sealed class ReplicaActor : ReceiveActor, IWithTimers
         _sender = _links.ProvenSender(Sender);
         Step(message is null ? new ReplicaInput.ReceiveFrame(frame.Bytes) : new ReplicaInput.Receive(message));
         _sender = null;
+    }
+
+    // Failed calls cause advice too. A primary that still answers stays, or calls that fail everywhere would replace
+    // one primary after the other.
+    private void OnAdvice(QuorumProtocol.PrimarySuspected advice)
+    {
+        if (_links.FailsOnlyCalls(advice.Primary.Value))
+            Timers.StartSingleTimer(nameof(OnAdvice), advice, TickInterval);
+        else
+            Step(new ReplicaInput.PrimarySuspected(advice.View, IsSuspected: true));
+    }
+
+    private void OnAdviceEnded(QuorumProtocol.PrimarySuspicionEnded ended)
+    {
+        Timers.Cancel(nameof(OnAdvice));
+        Step(new ReplicaInput.PrimarySuspected(ended.View, IsSuspected: false));
     }
 
     private void Step(ReplicaInput input)

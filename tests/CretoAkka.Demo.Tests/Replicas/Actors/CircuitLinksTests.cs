@@ -62,6 +62,22 @@ public sealed class CircuitLinksTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_replica_fails_only_calls_until_its_process_ends()
+    {
+        var links = Join(out var circuits);
+        _called.ActorOf(Akka.Actor.Props.Empty, "replica");
+        await Await.ThatAsync(() => circuits.GetMessages("node-1").IsEstablished, "the session has begun");
+        Assert.False(links.FailsOnlyCalls("node-1"));
+
+        while (circuits.GetStats("node-1").Trips == 0)
+            await circuits.TryExecuteAsync("node-1", static _ => Task.FromException<int>(new IOException()));
+        await Await.ThatAsync(() => links.FailsOnlyCalls("node-1"), "only the calls fail");
+
+        await _called.Terminate();
+        await Await.ThatAsync(() => !links.FailsOnlyCalls("node-1"), "the replica is silent");
+    }
+
+    [Fact]
     public async Task Each_call_has_its_own_unguessable_reply_address()
     {
         var links = Join(out _);

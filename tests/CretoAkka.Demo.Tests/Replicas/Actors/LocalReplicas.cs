@@ -68,6 +68,9 @@ internal sealed class LocalReplicas : IAsyncDisposable
     /// <summary>The primaries and views that each replica has reported to its links.</summary>
     public ConcurrentQueue<(string By, string Primary, long View)> Primaries { get; } = [];
 
+    /// <summary>Whether the circuits suspect the peers only because calls to them fail.</summary>
+    public bool FailOnlyCalls { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Tells a replica that the primary of a view is suspected, as its circuits would.</summary>
     public void Suspect(string replica, string primary, long view) =>
         _systems[replica].EventStream.Publish(new QuorumProtocol.PrimarySuspected(primary, view));
@@ -169,6 +172,8 @@ internal sealed class LocalReplicas : IAsyncDisposable
             all._replicas.FirstOrDefault(replica => replica.Value.Equals(sender)).Key;
 
         public void AdvanceWatermark(string lane, long instance) => all.Watermarks.Enqueue((self, lane, instance));
+
+        public bool FailsOnlyCalls(string replica) => all.FailOnlyCalls;
 
         public void SetPrimary(string replica, long view) => all.Primaries.Enqueue((self, replica, view));
 

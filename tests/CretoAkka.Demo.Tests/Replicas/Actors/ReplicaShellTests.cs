@@ -55,6 +55,25 @@ public sealed class ReplicaShellTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_primary_whose_calls_fail_stays_until_it_is_silent()
+    {
+        await using var replicas = new LocalReplicas(
+            new GatewaySettings { RetryInterval = TimeSpan.FromHours(1), Timeout = TimeSpan.FromHours(1) });
+        await replicas.StatusAsync("node-2"); // Waits until the replica has subscribed to events.
+        replicas.Deafen("node-2");
+        _ = replicas.Gateways["node-2"].PutAsync("a", default, CancellationToken.None);
+        await Await.ThatAsync(
+            () => replicas.Sent.Any(sent => sent is ("node-2", "node-1", MessageKind.Request)), "the request is sent");
+
+        replicas.FailOnlyCalls = true;
+        replicas.Suspect("node-2", "node-1", 0);
+        Assert.True((await replicas.StatusAsync("node-2")).InView);
+
+        replicas.FailOnlyCalls = false;
+        await Await.ThatAsync(() => replicas.Primaries.Contains(("node-2", "node-2", 1L)), "the replica moves on");
+    }
+
+    [Fact]
     public async Task Users_of_a_replica_that_left_its_view_alone_are_served_without_a_retry()
     {
         await using var replicas = new LocalReplicas(
