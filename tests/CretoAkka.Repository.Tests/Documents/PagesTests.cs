@@ -28,16 +28,17 @@ public sealed class PagesTests
             [.. text.Split('\n', StringSplitOptions.TrimEntries).Where(line => line != "using ActorRaft;")];
     }
 
-    [Fact]
-    public void The_code_for_changing_members_is_the_code_that_is_tested()
+    [Theory]
+    [InlineData("docs/raft.md", "tests/CretoAkka.Delivery.Tests/Raft", "RaftPeers")]
+    [InlineData("docs/members.md", "tests/CretoAkka.Tests/Proposers", "ProposerAdvisor")]
+    public void The_code_of_a_guide_is_the_code_that_is_tested(string page, string folder, string type)
     {
-        var shown = Pages.Fences("docs/raft.md", WorkingCopy.Read("docs/raft.md"))
-            .Single(fence => fence.Text.Contains("class RaftPeers", StringComparison.Ordinal));
+        var shown = Pages.Fences(page, WorkingCopy.Read(page))
+            .Single(fence => fence.Text.Contains($"class {type}", StringComparison.Ordinal));
+        var lines = shown.Text.Split('\n').SkipWhile(line => line.StartsWith("using ", StringComparison.Ordinal));
 
         Assert.Contains(
-            shown.Text.Replace("using CretoAkka;", "", StringComparison.Ordinal).Trim(),
-            WorkingCopy.Read("tests/CretoAkka.Delivery.Tests/Raft/RaftPeers.cs"),
-            StringComparison.Ordinal);
+            string.Join('\n', lines).Trim(), WorkingCopy.Read($"{folder}/{type}.cs"), StringComparison.Ordinal);
     }
 
     [Fact]
