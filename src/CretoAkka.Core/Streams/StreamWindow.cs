@@ -86,9 +86,12 @@ internal sealed class StreamWindow(bool isBulk)
             Math.Min(MaxShortLinkBytes, isBulk ? acknowledged / BulkShareOfPeriod : acknowledged));
         _wanted = Math.Max(_wanted, (long)Math.Min(policy.WindowBytes, SlowLinkRate * period.TotalSeconds));
         _busySince = isBusy ? _busySince ?? now : null;
-        var forgets = isBulk || now - _busySince >= period || now - _outageAt < period;
-        // A burst that has ended may have taken only a part of the period, so all of it counts.
-        _kept = forgets ? 0 : Math.Max(_kept, isBusy ? _wanted : acknowledged);
+        if (isBulk || now - _outageAt < period)
+            _kept = 0;
+        else if (now - _busySince >= period)
+            _kept = _wanted;
+        else // A burst that has ended may have taken only a part of the period, so all of it counts.
+            _kept = Math.Max(_kept, isBusy ? _wanted : acknowledged);
     }
 
     // Adds acknowledged bytes, and returns the total acknowledged within the last period.

@@ -120,6 +120,15 @@ public sealed class StreamWindowTests
         Assert.Equal([1000, 1000, 200], ((int[])[5000, 5399, 5400]).Select(at => Ack(100, roundTrip: 200, at)));
     }
 
+    [Fact]
+    public void A_rest_keeps_the_size_that_the_busy_stream_had_last()
+    {
+        Ack(1000, roundTrip: 200, at: 1000);
+        Ack(1000, roundTrip: 200, at: 1400);
+
+        Assert.Equal(1000, Ack(1, roundTrip: 200, at: 2000, isBusy: false));
+    }
+
     private double Ack(int size, double roundTrip, int at, int messages = 0, bool isBusy = true)
     {
         _window.OnAck(
