@@ -228,7 +228,8 @@ public sealed partial class PeerCircuits
     {
         var (liveness, now) = (gate.Peer.Liveness, gate.Now);
         var lastAnswerAt = new[] { liveness.LastAckAt, gate.Latency.LastAnswer }.Max();
-        var waited = now - liveness.SilentSince;
+        // While calls keep the circuit open, the markers and pings of the session get no permits.
+        var waited = now - (gate.Circuit.IsKeptOpenByApplication ? liveness.AskedAt : liveness.SilentSince);
         var isOverdue = waited > (gate.Latency.Session ?? gate.Latency).Timeout
             && waited > Settings.Session.MinTimeout;
         var hasTripped = lastAnswerAt <= liveness.TrippedAt && gate.Circuit is

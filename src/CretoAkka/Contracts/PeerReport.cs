@@ -70,8 +70,8 @@ public sealed record PeerReport(
     public TimeSpan? SilentFor { get; init; }
 
     /// <summary>
-    /// Whether the peer does not answer: <see cref="SilentFor"/> has a value, its session has not begun, or its target
-    /// actor is stuck. A peer whose session works is not silent, even if failed calls have opened its circuit.
+    /// Whether the peer does not answer: <see cref="SilentFor"/> has a value, its session has not begun, or a stuck
+    /// target actor has opened its circuit. Failed calls do not make a peer silent while its session answers.
     /// </summary>
     public bool IsSilent => SilentFor is not null
         || (Address is not null && Settings.Session && !Messages.IsEstablished)

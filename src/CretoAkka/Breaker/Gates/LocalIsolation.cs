@@ -87,6 +87,7 @@ internal sealed class PeerLiveness
     private const long Never = -1;
 
     private long _silentSince = Never;
+    private long _askedAt = Never;
     private long _lastAckAt = Never;
     private long _trippedAt = Never;
     private long _heardAt = Never;
@@ -97,6 +98,9 @@ internal sealed class PeerLiveness
 
     /// <summary>When the oldest unanswered request was sent. Null if no answer is outstanding.</summary>
     public TimeSpan? SilentSince => Read(ref _silentSince);
+
+    /// <summary>Like <see cref="SilentSince"/>, but also counts the markers and pings that have no permit.</summary>
+    public TimeSpan? AskedAt => Read(ref _askedAt);
 
     /// <summary>When the peer last sent an acknowledgement. Null if it never has.</summary>
     public TimeSpan? LastAckAt => Read(ref _lastAckAt);
@@ -113,6 +117,9 @@ internal sealed class PeerLiveness
     /// <summary>Records that a message was sent that the peer must acknowledge.</summary>
     public void OnRequestSent(TimeSpan now) => Interlocked.CompareExchange(ref _silentSince, now.Ticks, Never);
 
+    /// <summary>Records that a marker or a ping was sent, with or without a permit.</summary>
+    public void OnAsked(TimeSpan now) => Interlocked.CompareExchange(ref _askedAt, now.Ticks, Never);
+
     /// <summary>Records that a marker or a ping has timed out.</summary>
     public void OnTimeout() => Interlocked.Increment(ref _timeouts);
 
@@ -121,6 +128,7 @@ internal sealed class PeerLiveness
     {
         Volatile.Write(ref _lastAckAt, now.Ticks);
         Volatile.Write(ref _timeouts, 0);
+        Volatile.Write(ref _askedAt, Never);
         Forget();
     }
 

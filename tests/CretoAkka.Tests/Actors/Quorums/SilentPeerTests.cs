@@ -52,6 +52,43 @@ public sealed class SilentPeerTests : IDisposable
         _network.PassUntil(() => B.IsSilent, Seconds(2), () => A.Send("b", "vote"));
     }
 
+    [Theory]
+    [InlineData(1, true, 1.5)]
+    [InlineData(20, true, 1.5)]
+    [InlineData(50, true, 1.5)]
+    [InlineData(20, false, 10)]
+    public void A_peer_that_hangs_while_calls_keep_its_circuit_open_is_silent_until_it_answers_again(
+        int hangsAfter, bool getsVotes, double seconds)
+    {
+        StartB();
+        _network.PassUntil(() => B.Stats.State == CircuitState.Open, Seconds(20), Use);
+        _network.Pass(Seconds(hangsAfter), () =>
+        {
+            Use();
+            Assert.False(B.IsSilent);
+        });
+
+        _network.Nodes["b"].IsPaused = true;
+        _network.PassUntil(() => B.IsSilent, Seconds(seconds), Use);
+        _network.Pass(Seconds(45), () =>
+        {
+            Use();
+            Assert.True(B.IsSilent);
+        });
+
+        _network.Nodes["b"].IsPaused = false;
+        _network.PassUntil(() => !B.IsSilent, Seconds(1), Use);
+
+        void Use()
+        {
+            if (_network.Now.Milliseconds % 100 != 0)
+                return;
+            if (getsVotes)
+                A.Send("b", "vote");
+            _ = A.TryExecuteAsync("b", static _ => new TaskCompletionSource<int>().Task).AsTask();
+        }
+    }
+
     [Fact]
     public void A_peer_that_gets_only_calls_is_silent_if_they_time_out()
     {

@@ -69,6 +69,7 @@ internal sealed class FrameWriter(
             return;
         if (resolve)
             transport.Resolve();
+        view.Peer.Liveness.OnAsked(view.Now);
         transport.Tell(CreateHello(nonce, ping), view.Peer.Actor);
     }
 
@@ -88,7 +89,12 @@ internal sealed class FrameWriter(
     public Detoured CreateHop(Detoured message, ulong nonce) =>
         message with { From = node.Name, Nonce = nonce, Number = ++_hops, Key = Handshake?.Keys?.Detours };
 
-    public void Tell(LinkFrame<Outgoing> frame) => Dialect!.Tell(Write(frame), transport, view.Peer.Actor);
+    public void Tell(LinkFrame<Outgoing> frame)
+    {
+        if (frame.Marker != 0)
+            view.Peer.Liveness.OnAsked(view.Now);
+        Dialect!.Tell(Write(frame), transport, view.Peer.Actor);
+    }
 
     /// <summary>Tells the peer which members this node cannot reach. Without keys, it names only the primary.</summary>
     public void Report(MemberReports.SendReport report, ulong nonce)
