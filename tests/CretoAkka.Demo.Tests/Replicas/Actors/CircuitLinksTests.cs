@@ -62,19 +62,17 @@ public sealed class CircuitLinksTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_replica_fails_only_calls_until_its_process_ends()
+    public async Task A_replica_fails_only_calls_if_they_have_opened_its_circuit_and_it_is_not_proven_faulty()
     {
         var links = Join(out var circuits);
-        _called.ActorOf(Akka.Actor.Props.Empty, "replica");
-        await Await.ThatAsync(() => circuits.GetMessages("node-1").IsEstablished, "the session has begun");
         Assert.False(links.FailsOnlyCalls("node-1"));
 
         while (circuits.GetStats("node-1").Trips == 0)
             await circuits.TryExecuteAsync("node-1", static _ => Task.FromException<int>(new IOException()));
-        await Await.ThatAsync(() => links.FailsOnlyCalls("node-1"), "only the calls fail");
+        Assert.True(links.FailsOnlyCalls("node-1"));
 
-        await _called.Terminate();
-        await Await.ThatAsync(() => !links.FailsOnlyCalls("node-1"), "the replica is silent");
+        circuits.ReportEvidence("node-1", Quorums.EvidenceKind.Equivocation, "proof");
+        Assert.False(links.FailsOnlyCalls("node-1"));
     }
 
     [Fact]
