@@ -20,7 +20,8 @@ public sealed class FeaturesTogetherTests
     public async Task The_examples_for_calls_run_on_a_node_with_members()
     {
         var examples = Examples("docs/calls.md");
-        var first = examples[0].Replace("CretoConfiguration.Reference.ToConfig()", WithMembers, StringComparison.Ordinal);
+        var first = examples[0]
+            .Replace("CretoConfiguration.Reference.ToConfig()", WithMembers, StringComparison.Ordinal);
 
         var output = await RunAsync(Snippet.Joined([first, .. examples[1..]]));
 

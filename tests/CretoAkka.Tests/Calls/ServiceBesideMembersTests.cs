@@ -55,7 +55,8 @@ public sealed class ServiceBesideMembersTests : IDisposable
         _network.Nodes["b"].Kill();
         _network.PassUntil(() => A.GetState("b") == CircuitState.Open, Seconds(5));
         _network.PassUntil(
-            () => Array.TrueForAll(services, s => Call(s) is null && A.GetState(s) == CircuitState.Closed), Seconds(40));
+            () => Array.TrueForAll(services, s => Call(s) is null && A.GetState(s) == CircuitState.Closed),
+            Seconds(40));
     }
 
     [Fact]
