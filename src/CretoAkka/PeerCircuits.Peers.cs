@@ -228,8 +228,12 @@ public sealed partial class PeerCircuits
     {
         var (liveness, now) = (gate.Peer.Liveness, gate.Now);
         var lastAnswerAt = new[] { liveness.LastAckAt, gate.Latency.LastAnswer }.Max();
-        // While calls keep the circuit open, the markers and pings of the session get no permits.
-        var waited = now - (gate.Circuit.IsKeptOpenByApplication ? liveness.AskedAt : liveness.SilentSince);
+        // While calls or reports keep the circuit open, the markers and pings of the session get no permits.
+        var lacksPermits = gate.Peer.IsPinged && gate.Circuit is
+        {
+            State: not CircuitState.Closed, Mode: CircuitMode.Automatic, OpenedBy: not OutcomeSource.Session,
+        };
+        var waited = now - (lacksPermits ? liveness.AskedAt : liveness.SilentSince);
         var isOverdue = waited > (gate.Latency.Session ?? gate.Latency).Timeout
             && waited > Settings.Session.MinTimeout;
         var hasTripped = lastAnswerAt <= liveness.TrippedAt && gate.Circuit is

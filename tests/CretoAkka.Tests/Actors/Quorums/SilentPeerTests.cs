@@ -90,6 +90,21 @@ public sealed class SilentPeerTests : IDisposable
     }
 
     [Fact]
+    public void A_peer_that_hangs_just_after_reports_have_opened_its_circuit_is_silent_until_it_answers_again()
+    {
+        StartB();
+        for (var i = 0; i < 5; i++)
+            A.RecordFailure("b");
+        Assert.Equal((CircuitState.Open, false), (B.Stats.State, B.IsSilent));
+
+        _network.Nodes["b"].IsPaused = true;
+        _network.PassUntil(() => B.IsSilent, Seconds(1.5), () => A.Send("b", "vote"));
+
+        _network.Nodes["b"].IsPaused = false;
+        _network.PassUntil(() => !B.IsSilent, Seconds(1));
+    }
+
+    [Fact]
     public void A_peer_that_gets_only_calls_is_silent_if_they_time_out()
     {
         Assert.True(A.TryAcquire("database", out var permit));
