@@ -138,11 +138,11 @@ public sealed class SilentPeerTests : IDisposable
 
     private void TimeOutCalls(string peer)
     {
-        var options = new CallOptions { Timeout = Ms(740) };
+        var (never, options) = (new TaskCompletionSource<int>().Task, new CallOptions { Timeout = Ms(740) });
         _network.PassUntil(
             () => A.GetState(peer) == CircuitState.Open,
             Seconds(5),
-            () => A.TryExecuteAsync(peer, static _ => new TaskCompletionSource<int>().Task, options: options).AsTask());
+            () => _ = A.TryExecuteAsync(peer, _ => never, options: options).AsTask());
     }
 
     private sealed class Worker : ReceiveActor
