@@ -40,10 +40,10 @@ public sealed class RaftAdvisor : ReceiveActor, IWithTimers
         Receive<QuorumProtocol.PrimarySuspicionEnded>(_ => Timers.CancelAll());
         Receive<QuorumProtocol.PrimarySuspected>(advice =>
         {
-            // Failed calls cause advice too. Keep a leader that still answers, and look again later.
+            // Failed calls cause advice too. Keep a leader that still answers, and look again well within a turn.
             if (circuits.FindPeer(advice.Primary) is { IsSilent: false })
             {
-                Timers.StartSingleTimer("advice", advice, Turn);
+                Timers.StartSingleTimer("advice", advice, Turn / 10);
                 return;
             }
 
