@@ -6,6 +6,7 @@ namespace CretoAkka.Delivery.Tests.Detection;
 
 /// <summary>A healthy peer pauses now and then, and answers all waiting markers together.</summary>
 [Trait("Decision", "D18")]
+[Trait("Category", "CpuBound")]
 public sealed class RepeatedPauseTests : TwoNodes
 {
     private int _confirmed;

@@ -8,6 +8,7 @@ namespace CretoAkka.Delivery.Tests.KnownPeers;
 
 /// <summary>Peers that server a added on first use, and that have since disappeared.</summary>
 [Trait("Decision", "D19")]
+[Trait("Category", "CpuBound")]
 public sealed class GonePeerTests : TwoNodes
 {
     private IEnumerable<string> Peers => A.Circuits.GetPeers().Select(peer => peer.Peer.Value);

@@ -3,6 +3,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.Replies;
 
+[Trait("Category", "CpuBound")]
 public sealed class ForwardedSenderLimitTests : TwoNodes
 {
     private const int Limit = 16_384;

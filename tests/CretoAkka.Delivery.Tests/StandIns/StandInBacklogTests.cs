@@ -5,6 +5,7 @@ namespace CretoAkka.Delivery.Tests.StandIns;
 
 /// <summary>The peer b is cut off, and its stand-in c has a backlog from 10 messages or 256 KiB on.</summary>
 [Trait("Decision", "D16")]
+[Trait("Category", "CpuBound")]
 public sealed class StandInBacklogTests : TwoNodes
 {
     private const string Limits = """

@@ -7,6 +7,7 @@ namespace CretoAkka.Delivery.Tests.Targets;
 
 /// <summary>With <c>ack = processed</c>, a delivery that is never confirmed does not block the link forever.</summary>
 [Trait("Decision", "D30")]
+[Trait("Category", "CpuBound")]
 public sealed class ConfirmationTests : TwoNodes
 {
     private int _handled;

@@ -4,6 +4,7 @@ using CretoAkka.Delivery.Tests.Support;
 namespace CretoAkka.Delivery.Tests.Targets;
 
 [Trait("Decision", "D30")]
+[Trait("Category", "CpuBound")]
 public sealed class DeliveryTimeoutTests : TwoNodes
 {
     [Theory]

@@ -8,6 +8,7 @@ namespace CretoAkka.Delivery.Tests.Targets;
 
 /// <summary>With <c>ack = processed</c>, a target that confirms slowly, partly, or not before it stops.</summary>
 [Trait("Decision", "D30")]
+[Trait("Category", "CpuBound")]
 public sealed class SlowConfirmationTests : TwoNodes
 {
     private readonly ConcurrentQueue<(long Number, IActorRef Circuit)> _got = [];

@@ -7,6 +7,7 @@ namespace CretoAkka.Tests.Authentication;
 
 /// <summary>Authentic messages of b with a byte changed, removed or added.</summary>
 [Trait("Decision", "D32")]
+[Trait("Category", "CpuBound")]
 public sealed class HostileProofsProperties : AuthenticNetworkTest
 {
     [Fact]

@@ -4,6 +4,7 @@ using CretoAkka.Tests.Support.Virtual;
 namespace CretoAkka.Tests.FlowControl;
 
 [Trait("Decision", "D15")]
+[Trait("Category", "CpuBound")]
 public sealed class BulkLatencyTests
 {
     [Fact]

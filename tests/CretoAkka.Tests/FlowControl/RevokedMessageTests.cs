@@ -6,6 +6,7 @@ namespace CretoAkka.Tests.FlowControl;
 
 /// <summary>Two nodes send large messages to b, which has the memory to reassemble only one of them.</summary>
 [Trait("Decision", "D15")]
+[Trait("Category", "CpuBound")]
 public sealed class RevokedMessageTests : IDisposable
 {
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);

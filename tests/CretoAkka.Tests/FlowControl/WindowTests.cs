@@ -8,6 +8,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Tests.FlowControl;
 
 /// <summary>The limits on messages in flight, and the traffic that is exempt from them.</summary>
+[Trait("Category", "CpuBound")]
 public sealed class WindowTests : VirtualNetworkTest
 {
     private const int LargestFrame = 76 * 1024;

@@ -9,6 +9,7 @@ namespace CretoAkka.Tests.Payloads;
 /// <summary>Classes and structs that are generated with fields and properties of every kind.</summary>
 [Trait("Decision", "D18")]
 [Trait("Category", "Long")]
+[Trait("Category", "CpuBound")]
 public sealed class GeneratedShapeProperties : CodecTest
 {
     private static readonly Gen<Member> Members = Gen.Select(

@@ -8,6 +8,7 @@ namespace CretoAkka.Tests.Payloads;
 
 /// <summary>Hostile type names and bytes in place of a value, a list or a <c>Status.Success</c>.</summary>
 [Trait("Decision", "D18")]
+[Trait("Category", "CpuBound")]
 public sealed class HostileValueProperties() : CodecTest("""
     akka.actor.provider = remote
     akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }

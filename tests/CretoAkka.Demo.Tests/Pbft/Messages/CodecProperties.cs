@@ -4,6 +4,7 @@ using CsCheck;
 
 namespace CretoAkka.Pbft.Tests.Messages;
 
+[Trait("Category", "CpuBound")]
 public class CodecProperties
 {
     [Fact]

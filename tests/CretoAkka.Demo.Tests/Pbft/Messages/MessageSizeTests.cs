@@ -7,6 +7,7 @@ namespace CretoAkka.Pbft.Tests.Messages;
 /// <summary>
 /// Every message fits the link's size limit for its class. A larger message would never reach the peer.
 /// </summary>
+[Trait("Category", "CpuBound")]
 public class MessageSizeTests
 {
     // The first release's size limit for bulk messages, minus the session overhead.

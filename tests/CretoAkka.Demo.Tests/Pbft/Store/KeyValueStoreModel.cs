@@ -5,6 +5,7 @@ using CsCheck;
 namespace CretoAkka.Pbft.Tests.Store;
 
 /// <summary>Compares the store with a reference model: a list of all writes, searched backwards.</summary>
+[Trait("Category", "CpuBound")]
 public class KeyValueStoreModel
 {
     private sealed class ReferenceStore

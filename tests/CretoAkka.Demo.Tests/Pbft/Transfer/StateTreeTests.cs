@@ -4,6 +4,7 @@ using CretoAkka.Pbft.Transfer;
 namespace CretoAkka.Pbft.Tests.Transfer;
 
 /// <summary>Splits a state into parts and reassembles it, with or without an earlier state to reuse.</summary>
+[Trait("Category", "CpuBound")]
 public class StateTreeTests
 {
     // These digests must not change: they are signed in checkpoints and stored on disk.

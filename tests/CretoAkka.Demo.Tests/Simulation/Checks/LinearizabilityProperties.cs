@@ -3,6 +3,7 @@ using CsCheck;
 
 namespace CretoAkka.Simulation.Tests.Checks;
 
+[Trait("Category", "CpuBound")]
 public sealed class LinearizabilityProperties
 {
     private static readonly Gen<Operation> Any = Gen.Select(Gen.Bool, Gen.Int[0, 2], Gen.Int[0, 8], Gen.Int[1, 6])

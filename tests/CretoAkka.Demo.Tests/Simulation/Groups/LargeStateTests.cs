@@ -10,6 +10,7 @@ namespace CretoAkka.Simulation.Tests.Groups;
 /// State transfer to lagging replicas when the state has several parts: three values and three results of 8 KB.
 /// </summary>
 [Trait("Category", "Long")]
+[Trait("Category", "CpuBound")]
 public sealed class LargeStateTests
 {
     private const int HeaderAndSignature = 128;

@@ -10,6 +10,7 @@ namespace CretoAkka.Simulation.Tests.Groups;
 /// <summary>
 /// Replicas return with their disk, without it, or far behind. The checkpoint interval is 4, and the window is 8.
 /// </summary>
+[Trait("Category", "CpuBound")]
 public sealed class RecoveryTests
 {
     private static readonly TimeSpan Asking = TimeSpan.FromSeconds(1);

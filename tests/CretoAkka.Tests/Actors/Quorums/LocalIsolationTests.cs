@@ -9,6 +9,7 @@ namespace CretoAkka.Tests.Quorums;
 
 /// <summary>Four nodes that are each other's members. The tests observe node a.</summary>
 [Trait("Decision", "D13")]
+[Trait("Category", "CpuBound")]
 public sealed class LocalIsolationTests : VirtualNetworkTest
 {
     private static readonly string[] Names = ["a", "b", "c", "d"];

@@ -7,6 +7,7 @@ namespace CretoAkka.Tests.Sessions;
 
 /// <summary>Compares two links with a reference model, under random histories.</summary>
 [Trait("Decision", "D15")]
+[Trait("Category", "CpuBound")]
 public class LinkModel
 {
     private static readonly CretoSettings Settings = TestSettings.Of(VirtualNetworkTest.Peer);

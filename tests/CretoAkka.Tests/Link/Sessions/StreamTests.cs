@@ -8,6 +8,7 @@ namespace CretoAkka.Tests.Sessions;
 
 /// <summary>The streams of wire version 4, with older nodes and with invalid frames and reports.</summary>
 [Trait("Decision", "D29")]
+[Trait("Category", "CpuBound")]
 public sealed class StreamTests : VirtualNetworkTest
 {
     private static readonly long[] Extremes = [long.MinValue, -1, 0, 1, 2, 3, 1L << 62, long.MaxValue];
