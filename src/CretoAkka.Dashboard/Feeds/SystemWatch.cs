@@ -44,6 +44,7 @@ internal sealed class SystemWatch(Timelines timelines) : IDisposable
         {
             _watcher = system.ActorOf(TimelineWatcher.Props(timelines));
             _watched = system;
+            TimelineWatcher.Subscribe(system, _watcher); // The actor starts later, and would miss the next events.
         }
         catch (InvalidOperationException)
         {
@@ -62,6 +63,14 @@ internal sealed class TimelineWatcher : UntypedActor, IWithTimers
 {
     /// <summary>Returns the props of the actor.</summary>
     public static Props Props(Timelines timelines) => Akka.Actor.Props.Create(() => new TimelineWatcher(timelines));
+
+    /// <summary>Subscribes a watcher to the events that it collects. A second call changes nothing.</summary>
+    public static void Subscribe(ActorSystem system, IActorRef watcher)
+    {
+        system.EventStream.Subscribe(watcher, typeof(CircuitProtocol.IEvent));
+        system.EventStream.Subscribe(watcher, typeof(QuorumProtocol.IEvent));
+        system.EventStream.Subscribe(watcher, typeof(InstanceEvent));
+    }
 
     private readonly Timelines _timelines;
 
@@ -84,9 +93,7 @@ internal sealed class TimelineWatcher : UntypedActor, IWithTimers
     protected override void PreStart()
     {
         Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, TimeSpan.Zero, RecentActivity.Interval);
-        Context.System.EventStream.Subscribe(Self, typeof(CircuitProtocol.IEvent));
-        Context.System.EventStream.Subscribe(Self, typeof(QuorumProtocol.IEvent));
-        Context.System.EventStream.Subscribe(Self, typeof(InstanceEvent));
+        Subscribe(Context.System, Self); // A restart has ended the subscriptions.
     }
 
     /// <inheritdoc/>
