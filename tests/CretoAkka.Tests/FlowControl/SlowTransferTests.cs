@@ -235,10 +235,15 @@ public sealed class SlowTransferTests : IDisposable
     {
         public Store(List<int> stored, TimeSpan storesIn, TimeProvider time)
         {
-            ReceiveAsync<byte[]>(chunk =>
+            ReceiveAsync<byte[]>(async chunk =>
             {
                 stored.Add(BitConverter.ToInt32(chunk));
-                return Task.Delay(storesIn, time);
+                if (storesIn == TimeSpan.Zero)
+                    return;
+                var done = new TaskCompletionSource();
+                await using var timer =
+                    time.CreateTimer(_ => done.SetResult(), null, storesIn, Timeout.InfiniteTimeSpan);
+                await done.Task;
             });
             Receive<string>(_ => { });
         }
