@@ -163,7 +163,7 @@ internal sealed class HeldMessages
     {
         var ended = _forAnswers.EndAll(PendingOutcome.ShutDown).Concat(_forRelays.EndAll(PendingOutcome.ShutDown));
         foreach (var ofPeer in ended.GroupBy(message => message.Message.Item.Message.Peer))
-            _node.MessageLog.EndedAtStop(ofPeer.Key, ofPeer.Count());
+            _node.MessageLog.AtStop.Add(ofPeer.Key, ofPeer.Count());
         PublishStats(now);
     }
 

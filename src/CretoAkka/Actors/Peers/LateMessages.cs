@@ -12,7 +12,7 @@ namespace CretoAkka.Peers;
 /// no actor, because the application's actors may stop after all of the library's. Thread-safe.
 /// </summary>
 [SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
-internal sealed class LateMessages(IActorRef supervisor, MessageLog log)
+internal sealed class LateMessages(IActorRef supervisor, StopTally tally)
     : DirectActorRef(supervisor.Path / "late-messages", provider: null)
 {
     /// <summary>Begins to listen. Calling it again changes nothing.</summary>
@@ -23,6 +23,6 @@ internal sealed class LateMessages(IActorRef supervisor, MessageLog log)
     {
         if (message is DeadLetter { Message: ICommand command and (Send or Relay), Recipient.Path: var path }
             && (path.Equals(supervisor.Path) || supervisor.Path.Equals(path.Parent)))
-            log.EndedAtStop(command.Peer, count: 1);
+            tally.Add(command.Peer, count: 1);
     }
 }

@@ -53,7 +53,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         (_commands, _peers, _quorum, _node) = (commands, peers, quorum, node);
         _names = new(peers, node);
         _quorumLog = new(_log);
-        _late = new(Self, node.MessageLog);
+        _late = new(Self, node.MessageLog.AtStop);
         Receive<SessionProtocol.IInbound>(HandleInbound);
         Receive<QuarantineWanted>(_ => quorum.QuarantineProvenFaulty());
         Receive<BudgetFreed>(_ => quorum.QuarantineProvenFaulty());
@@ -133,6 +133,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         _late.Listen(Context.System.EventStream); // In case there was no flush.
         _peers.EndMessages();
         _node.MessageLog.Flush();
+        _node.MessageLog.AtStop.Log();
     }
 
     private void Handle(ICommand command)

@@ -56,7 +56,7 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
             () => Request(circuits, begin),
             () => Request([router], begin),
             () => Request(circuits, begin),
-            node.MessageLog.OnFlushComplete,
+            node.MessageLog.AtStop.OnFlushComplete,
         ]);
         _asker = asker;
         Receive<object>(answer => answer is Done or ActorIdentity, _ =>

@@ -108,7 +108,7 @@ internal sealed class DropReporter(Peer peer, NodeContext node)
     public void EndedTogether(int count, PendingOutcome outcome)
     {
         if (outcome == PendingOutcome.ShutDown)
-            node.MessageLog.EndedAtStop(Peer, count);
+            node.MessageLog.AtStop.Add(Peer, count);
         else
             node.MessageLog.Ended(Peer, count, WhyLost(outcome));
     }
