@@ -130,10 +130,10 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     /// </summary>
     protected override void PostStop()
     {
-        _late.Listen(Context.System.EventStream); // In case there was no flush.
+        _late.Listen((ExtendedActorSystem)Context.System); // In case there was no flush.
         _peers.EndMessages();
+        _node.MessageLog.AtStop.OnFlushOver();
         _node.MessageLog.Flush();
-        _node.MessageLog.AtStop.Log();
     }
 
     private void Handle(ICommand command)
@@ -247,7 +247,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     private void Flush(ShutdownFlush.Begin begin)
     {
         _isStopping = true;
-        _late.Listen(Context.System.EventStream);
+        _late.Listen((ExtendedActorSystem)Context.System);
         var circuits = _peers.Gates.Select(gate => gate.Peer.Actor);
         var flush = ShutdownFlush.Props(circuits, _peers.Router, _node, begin, Sender);
         Context.ActorOf(flush.WithDispatcher(Context.Props.Dispatcher));

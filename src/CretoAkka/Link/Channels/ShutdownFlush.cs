@@ -56,7 +56,7 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
             () => Request(circuits, begin),
             () => Request([router], begin),
             () => Request(circuits, begin),
-            node.MessageLog.AtStop.OnFlushComplete,
+            node.MessageLog.AtStop.OnFlushOver,
         ]);
         _asker = asker;
         Receive<object>(answer => answer is Done or ActorIdentity, _ =>

@@ -261,7 +261,7 @@ public sealed class ShutdownFlushTests : VirtualNetworkTest
     [InlineData(2)]
     [InlineData(5)]
     [InlineData(20)]
-    public void A_message_from_PostStop_gets_one_warning_that_names_the_right_place_for_it(int descendants)
+    public void Messages_from_PostStop_get_one_warning_that_counts_them_and_names_the_right_place(int descendants)
     {
         var (a, _) = Joined();
         var peer = a.Circuits.GetActor(B);
@@ -271,7 +271,7 @@ public sealed class ShutdownFlushTests : VirtualNetworkTest
         a.Dispose();
 
         var warning = Assert.Single(a.Warnings);
-        Assert.Matches("dropped 1 .*: 1 for b.*PostStop.*CoordinatedShutdown", warning);
+        Assert.Matches("dropped 2 .*: 2 for b.*PostStop.*CoordinatedShutdown", warning);
         Assert.DoesNotContain("flush-timeout", warning, StringComparison.Ordinal);
     }
 
@@ -303,7 +303,11 @@ public sealed class ShutdownFlushTests : VirtualNetworkTest
                 Context.ActorOf(Props.Create(() => new LastWord(ActorRefs.Nobody, descendants - 1)));
         }
 
-        protected override void PostStop() => _peer.Tell("take over");
+        protected override void PostStop()
+        {
+            _peer.Tell("commit index");
+            _peer.Tell("take over");
+        }
     }
 
     private sealed class Busy : ReceiveActor
