@@ -20,9 +20,8 @@ internal sealed class PauseLog(ILoggingAdapter log)
         if (_longest < MinPause || now < _quietUntil)
             return;
         log.Warning(
-            "This process did not run for {Seconds} s during the last minute, so circuits may have opened although "
-            + "their peers are healthy. Look for a long garbage collection, blocked threads, a lack of processors or a "
-            + "suspended machine",
+            "This process did not run for {Seconds} s, so circuits may have opened although their peers are healthy. "
+            + "Look for a long garbage collection, blocked threads, a lack of processors or a suspended machine",
             Math.Round(_longest.TotalSeconds, 1));
         (_longest, _quietUntil) = (TimeSpan.Zero, now + Interval);
     }

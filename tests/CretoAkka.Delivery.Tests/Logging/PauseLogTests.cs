@@ -33,6 +33,15 @@ public sealed class PauseLogTests : TwoNodes
         Assert.Equal(["2", "9"], PausesOf(A));
     }
 
+    [Fact]
+    public void A_pause_of_several_minutes_is_not_said_to_lie_within_the_last_minute()
+    {
+        Pause(180);
+
+        Assert.Single(A.Warnings, line => line.StartsWith($"{Beginning}180", StringComparison.Ordinal));
+        Assert.DoesNotContain(A.Warnings, line => line.Contains("last minute", StringComparison.Ordinal));
+    }
+
     private static IEnumerable<string> PausesOf(VirtualNode node) => node.Warnings
         .Where(line => line.StartsWith(Beginning, StringComparison.Ordinal))
         .Select(line => line[Beginning.Length..].Split(' ', '.')[0]);
