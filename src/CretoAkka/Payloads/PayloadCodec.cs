@@ -143,7 +143,7 @@ internal sealed class PayloadCodec(
     private Outgoing? WriteChecked(object payload, ref bool isExtended)
     {
         if (payload is Status.Failure { Cause: var cause })
-            return new(JsonMessage, FailureName, TextJson.Write(TextOf(cause)), payload);
+            return new(JsonMessage, FailureName, TextJson.Write(FailureText.Of(cause)), payload);
         var format = _formats.Of(payload.GetType());
         if (format.Writer is var (serializer, number))
             return WriteBy(serializer, number, payload);
@@ -216,14 +216,6 @@ internal sealed class PayloadCodec(
             ? WriteBy(serializer, serializer.Identifier, message) with { Message = payload }
             : null;
     }
-
-    private static string TextOf(Exception? cause) => cause switch
-    {
-        null => "It failed without an exception.",
-        PeerFailureException => cause.Message,
-        AggregateException { InnerExceptions: [var only] } => TextOf(only),
-        _ => $"{cause.GetType().Name}: {cause.Message}",
-    };
 
     private Outgoing WritePlain(object payload)
     {
