@@ -35,7 +35,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
 
     /// <summary>Returns the props of the actor.</summary>
     public static Props Props(PeerCircuits circuits, ClusterSensorOptions options) =>
-        Akka.Actor.Props.Create(() => new ClusterSensorActor(circuits, options));
+        Akka.Actor.Props.Create(() => new ClusterSensorActor(circuits, options)).WithDeploy(Deploy.Local);
 
     /// <summary>Public only so that <see cref="Props"/> can create the actor.</summary>
     public ClusterSensorActor(PeerCircuits circuits, ClusterSensorOptions options)

@@ -47,7 +47,7 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
 
     public static Props Props(
         NodeMemory memory, IActorRef store, string id, TimeProvider time, Restoration restoration) =>
-        Akka.Actor.Props.Create(() => new MemoryActor(memory, store, id, time, restoration));
+        Akka.Actor.Props.Create(() => new MemoryActor(memory, store, id, time, restoration)).WithDeploy(Deploy.Local);
 
     /// <summary>Public only so that <see cref="Props"/> can create the actor.</summary>
     public MemoryActor(NodeMemory memory, IActorRef store, string id, TimeProvider time, Restoration restoration)

@@ -66,7 +66,8 @@ public sealed class VirtualNode : IDisposable
         Problems = new(System);
         Circuits = PeerCircuits.Get(System);
         Received = new RecordingRef(System, m => network.Record(name, new Taken(m)));
-        Replica = System.ActorOf(replica?.Invoke(this) ?? Props.Create(() => new Target(Received)), "replica");
+        Replica = System.ActorOf(
+            replica?.Invoke(this) ?? Props.Create(() => new Target(Received)).WithDeploy(Deploy.Local), "replica");
     }
 
     /// <summary>The name of the node among its peers.</summary>

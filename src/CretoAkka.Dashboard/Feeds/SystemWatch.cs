@@ -62,7 +62,8 @@ internal sealed class SystemWatch(Timelines timelines) : IDisposable
 internal sealed class TimelineWatcher : UntypedActor, IWithTimers
 {
     /// <summary>Returns the props of the actor.</summary>
-    public static Props Props(Timelines timelines) => Akka.Actor.Props.Create(() => new TimelineWatcher(timelines));
+    public static Props Props(Timelines timelines) =>
+        Akka.Actor.Props.Create(() => new TimelineWatcher(timelines)).WithDeploy(Deploy.Local);
 
     /// <summary>Subscribes a watcher to the events that it collects. A second call changes nothing.</summary>
     public static void Subscribe(ActorSystem system, IActorRef watcher)

@@ -16,5 +16,11 @@ internal static class ActorCreation
     /// have no cell yet.
     /// </remarks>
     public static IActorRef Create(IActorRef parent, Props props, string name) =>
-        ((ActorCell)((ActorRefWithCell)parent).Underlying).ActorOf(props, name);
+        ((ActorCell)((ActorRefWithCell)parent).Underlying).ActorOf(props.AsLocal(), name);
+
+    /// <summary>
+    /// Marks an actor as one that is never deployed remotely, so that <c>serialize-creators</c> does not try to
+    /// serialize its arguments. Unlike <see cref="Deploy.Local"/>, this keeps the dispatcher and the mailbox.
+    /// </summary>
+    public static Props AsLocal(this Props props) => props.WithDeploy(props.Deploy.WithScope(LocalScope.Instance));
 }

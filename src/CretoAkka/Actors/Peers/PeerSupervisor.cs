@@ -250,7 +250,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         _late.Listen((ExtendedActorSystem)Context.System);
         var circuits = _peers.Gates.Select(gate => gate.Peer.Actor);
         var flush = ShutdownFlush.Props(circuits, _peers.Router, _node, begin, Sender);
-        Context.ActorOf(flush.WithDispatcher(Context.Props.Dispatcher));
+        Context.ActorOf(flush.WithDispatcher(Context.Props.Dispatcher).AsLocal());
     }
 
     private void Announce(IsolationChanged changed)

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using CretoAkka.AkkaInternals;
 using CretoAkka.Configuration;
 using CretoAkka.Core;
 using CretoAkka.Payloads;
@@ -137,7 +138,7 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
     {
         _awaited++;
         var props = MailboxFlush.Props(recipients.All, followsWork);
-        return Context.ActorOf(props.WithDispatcher(Context.Props.Dispatcher));
+        return Context.ActorOf(props.WithDispatcher(Context.Props.Dispatcher).AsLocal());
     }
 
     private void AwaitDescendants(Recipients recipients, TimeSpan time) =>
