@@ -219,6 +219,8 @@ public sealed partial class PeerCircuits
             MissingTarget = gate.Peer.Session.MissingTarget?.At(gate.Now),
             SilentFor = SilenceOf(gate),
             LostMessages = gate.Peer.Counters.LostMessages,
+            SentBytes = gate.Peer.Counters.SentBytes,
+            ReceivedBytes = gate.Peer.Counters.ReceivedBytes,
             NextCallTimeout = gate.NextCallTimeout,
             SessionTimeout = gate.Latency.SessionTimeout,
         };

@@ -57,6 +57,12 @@ public sealed record PeerReport(
     /// <summary>The time that the session last gave the peer to answer. Null without a session.</summary>
     public TimeSpan? SessionTimeout { get; init; }
 
+    /// <inheritdoc cref="Metrics.PeerFacts.SentBytes"/>
+    public long SentBytes { get; init; }
+
+    /// <inheritdoc cref="Metrics.PeerFacts.ReceivedBytes"/>
+    public long ReceivedBytes { get; init; }
+
     /// <summary>Whether the quarantine is the peer's, so that this process is the one to restart.</summary>
     internal bool HasQuarantinedThisNode { get; init; }
 

@@ -117,6 +117,8 @@ public static class PeerCatalogue
             f => f.IsClient ? 1 : 0) with { Merge = Math.Min },
         Now("session_outstanding", Message, "Messages sent to the peer that it has not acknowledged yet.",
             f => f.Messages.Outstanding),
+        Count("sent_bytes", "By", "Bytes of messages in the frames sent to the peer.", f => f.SentBytes),
+        Count("received_bytes", "By", "Bytes of messages in the frames received from the peer.", f => f.ReceivedBytes),
         .. PerKind(
             "session_anomalies_total", Message, "Unexpected messages of the peer's session, by kind.",
             "kind", f => f.Messages.Anomalies),

@@ -16,6 +16,15 @@ public sealed record PeerFacts
     /// <inheritdoc cref="PeerReport.LostMessages"/>
     public long LostMessages { get; init; }
 
+    /// <summary>
+    /// The bytes of serialized messages in the frames sent to the peer. A message that is sent again counts again.
+    /// Headers, pings and acknowledgements do not count.
+    /// </summary>
+    public long SentBytes { get; init; }
+
+    /// <summary>Like <see cref="SentBytes"/>, for the frames received from the peer.</summary>
+    public long ReceivedBytes { get; init; }
+
     /// <summary>The adaptive timeout of calls to the peer.</summary>
     public TimeSpan Timeout { get; init; }
 

@@ -151,6 +151,15 @@ internal static class SessionProtocol
 
         /// <inheritdoc/>
         public IAck? Ack { get; init; }
+
+        /// <summary>Returns the size of the frame's messages.</summary>
+        public int PayloadBytes()
+        {
+            var bytes = 0;
+            foreach (var payload in Payloads)
+                bytes += payload.Bytes;
+            return bytes;
+        }
     }
 
     /// <summary>The position of a fragment in its message, and the size of that message, in bytes.</summary>

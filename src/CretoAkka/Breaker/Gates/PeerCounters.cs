@@ -21,6 +21,8 @@ internal sealed class PeerCounters
     private long _trips;
     private long _rejected;
     private long _lost;
+    private long _sentBytes;
+    private long _receivedBytes;
     private Counts<TransitionKind> _transitions;
     private Counts<EvidenceKind> _evidence;
     private Counts<IsolationRefusal> _refusals;
@@ -45,6 +47,18 @@ internal sealed class PeerCounters
 
     /// <inheritdoc cref="PeerReport.LostMessages"/>
     public long LostMessages => Interlocked.Read(ref _lost);
+
+    /// <inheritdoc cref="PeerFacts.SentBytes"/>
+    public long SentBytes => Interlocked.Read(ref _sentBytes);
+
+    /// <inheritdoc cref="PeerFacts.ReceivedBytes"/>
+    public long ReceivedBytes => Interlocked.Read(ref _receivedBytes);
+
+    /// <summary>Counts a frame for the peer. Thread-safe.</summary>
+    public void AddSentBytes(int bytes) => Interlocked.Add(ref _sentBytes, bytes);
+
+    /// <summary>Counts a frame from the peer. Thread-safe.</summary>
+    public void AddReceivedBytes(int bytes) => Interlocked.Add(ref _receivedBytes, bytes);
 
     /// <summary>Counts a lost message. Thread-safe.</summary>
     public void IncrementLost() => Interlocked.Increment(ref _lost);
@@ -149,6 +163,8 @@ internal sealed class PeerCounters
             Circuit = circuit,
             Messages = messages,
             LostMessages = LostMessages,
+            SentBytes = SentBytes,
+            ReceivedBytes = ReceivedBytes,
             Timeout = timeout,
             Transitions = _transitions,
             Fallbacks = Fallbacks(messages.Trickled),

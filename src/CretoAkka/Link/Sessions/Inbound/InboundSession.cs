@@ -268,6 +268,7 @@ internal sealed class InboundSession(
     // whether the frame contained a new message.
     private bool Deliver(Frame frame, TimeSpan now)
     {
+        peer.Counters.AddReceivedBytes(frame.PayloadBytes());
         var inbox = _sessions.Active!.Inbox ??= frame.Position is null
             ? new UnorderedInbox(node, policy, frame.Nonce, _sessions.FirstDelivery)
             : new OrderedInbox(node, policy, frame.Nonce, _sessions.FirstDelivery);

@@ -154,6 +154,7 @@ internal sealed class FrameWriter(
                 payloads.Add(new(number, serializer, manifest, frame.Part?.Of(item.Data) ?? item.Data));
             bytes += payloads[^1].Bytes;
         }
+        view.Peer.Counters.AddSentBytes(bytes);
         return new(
             node.Name, frame.Nonce, frame.To, frame.Lowest, frame.Marker, transport.Target, payloads.MoveToImmutable())
         {
