@@ -1,3 +1,4 @@
+using System.Globalization;
 using Akka.Actor;
 using CretoAkka.Delivery.Tests.Support;
 
@@ -70,9 +71,7 @@ public sealed class QuorumLogTests : TwoNodes
         for (var flap = 0; flap < 20; flap++)
         {
             Pass(20);
-            Network.Freeze("b");
-            Pass(10);
-            Network.Freeze("b", false);
+            Hang("b", seconds: 10);
         }
         Assert.Equal((2, 1), (Count(Lost), Count(Back)));
         Pass(90);
@@ -90,9 +89,7 @@ public sealed class QuorumLogTests : TwoNodes
         foreach (var member in "bbc")
         {
             Pass(20);
-            Network.Freeze($"{member}");
-            Pass(10);
-            Network.Freeze($"{member}", false);
+            Hang($"{member}", seconds: 10);
         }
 
         Assert.Single(A.Warnings, line => line.EndsWith(": c, d", StringComparison.Ordinal));
@@ -110,7 +107,85 @@ public sealed class QuorumLogTests : TwoNodes
         Join("c");
         Pass(45);
 
-        Assert.Equal(1, Count($"{Lost}: it reaches 2 of 4 members"));
+        Assert.Equal(1, Count("This node has no quorum yet: it reaches 2 of 4 members"));
+        Join("d");
+        Pass(30);
+        Assert.Equal((0, 0, 1), (Count(Lost), Count(Back), Count("This node reaches a quorum")));
+    }
+
+    [Fact]
+    public void Each_of_three_outages_is_logged_with_its_own_length()
+    {
+        Start(Members, nodes: "abcd");
+        Network.Nodes["d"].Kill();
+
+        foreach (var pause in (int[])[10, 600, 40])
+        {
+            Pass(pause);
+            Hang("b", seconds: 10);
+        }
+        Pass(40);
+
+        Assert.Equal(3, Count(Lost));
+        Assert.Equal(3, Lengths().Count(seconds => seconds is > 5 and < 15));
+    }
+
+    [Fact]
+    public void An_outage_that_follows_quick_flaps_is_logged_while_it_lasts()
+    {
+        Start(Members, nodes: "abcd");
+        Network.Nodes["d"].Kill();
+        for (var flap = 0; flap < 4; flap++)
+        {
+            Pass(10);
+            Hang("b", seconds: 10);
+        }
+        Pass(10);
+        Assert.Equal(2, Count(Lost));
+
+        Hang("b", seconds: 60);
+
+        Assert.Equal(3, Count(Lost));
+        Pass(40);
+        Assert.InRange(Lengths().Last(), 55, 65);
+    }
+
+    [Fact]
+    public void A_node_that_was_removed_is_not_said_to_have_lost_a_quorum_or_its_network()
+    {
+        Start(Members, nodes: "abcd");
+
+        A.Circuits.SetMembership(1, ["b", "c", "d"]);
+        Network.Freeze("a");
+        Pass(30);
+
+        Assert.Equal((0, 0, 1), (Count(Lost), Count(Alone), Count("This node is not a member, and reaches 0 of 3")));
+    }
+
+    [Fact]
+    public void Members_that_fail_one_after_the_other_are_no_reason_to_check_the_network()
+    {
+        Start(Members, nodes: "abcd");
+
+        foreach (var member in "bcd")
+        {
+            Network.Freeze($"{member}");
+            Pass(20);
+        }
+
+        Assert.Equal((2, 0), (Count(Lost), Count(Alone)));
+    }
+
+    [Fact]
+    public void Members_whose_connections_end_together_are_no_reason_to_check_the_network()
+    {
+        Start(Members, nodes: "abcd");
+
+        foreach (var member in "bcd")
+            Network.Nodes[$"{member}"].Kill();
+        Pass(30);
+
+        Assert.Equal((1, 0), (Count(Lost), Count(Alone)));
     }
 
     [Fact]
@@ -146,6 +221,16 @@ public sealed class QuorumLogTests : TwoNodes
         foreach (var other in "abcd".Select(letter => $"{letter}").Except([name]))
             node.Circuits.AddPeer(other, VirtualNode.AddressOf(other));
     }
+
+    private void Hang(string member, double seconds)
+    {
+        Network.Freeze(member);
+        Pass(seconds);
+        Network.Freeze(member, false);
+    }
+
+    private IEnumerable<double> Lengths() => A.Warnings.Where(line => line.StartsWith(Back, StringComparison.Ordinal))
+        .Select(line => double.Parse(line.Split(' ')[^2], CultureInfo.InvariantCulture));
 
     private int Count(string beginning) =>
         A.Warnings.Count(line => line.StartsWith(beginning, StringComparison.Ordinal));

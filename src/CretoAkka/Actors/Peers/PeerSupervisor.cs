@@ -52,7 +52,8 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     {
         (_commands, _peers, _quorum, _node) = (commands, peers, quorum, node);
         _names = new(peers, node);
-        _quorumLog = new(_log);
+        _quorumLog = new(_log, (change, detail) =>
+            Context.System.EventStream.Publish(new QuorumNotice(quorum.Instance, change, detail)));
         _late = new(Self, node.MessageLog.AtStop);
         Receive<SessionProtocol.IInbound>(HandleInbound);
         Receive<QuarantineWanted>(_ => quorum.QuarantineProvenFaulty());

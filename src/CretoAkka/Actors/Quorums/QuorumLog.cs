@@ -1,10 +1,13 @@
 using Akka.Event;
 using CretoAkka.Core.Quorums;
+using CretoAkka.Payloads;
 
 namespace CretoAkka.Quorums;
 
 /// <summary>Logs when this node loses its quorum, and when the quorum is back. Not thread-safe.</summary>
-internal sealed class QuorumLog(ILoggingAdapter log)
+/// <param name="log">The log.</param>
+/// <param name="announce">Gets each warning too, so that the live page tells the same story.</param>
+internal sealed class QuorumLog(ILoggingAdapter log, Action<QuorumChange, string> announce)
 {
     // A loss must last this long, so that members that fail together are named together.
     private static readonly TimeSpan MinLoss = TimeSpan.FromSeconds(1);
@@ -12,8 +15,9 @@ internal sealed class QuorumLog(ILoggingAdapter log)
     // A member that has just answered for the first time may still have an open circuit.
     private static readonly TimeSpan MinLossAtStart = TimeSpan.FromSeconds(30);
 
-    // If the quorum is lost again within this time, a member flaps. The next return must then last this long to count.
-    private static readonly TimeSpan FlapTime = TimeSpan.FromMinutes(1);
+    // If the quorum is lost again within this time, a member flaps. That loss is logged, and then stands until a return
+    // or another loss has lasted this long.
+    private static readonly TimeSpan FlapTime = TimeSpan.FromSeconds(30);
 
     private bool _hasHadQuorum;
     private bool _hasLoggedWait;
@@ -39,50 +43,96 @@ internal sealed class QuorumLog(ILoggingAdapter log)
         var backAt = outage.BackAt ??= now;
         if (outage.Began - _returnLoggedAt < FlapTime && now - backAt < FlapTime)
             return;
-        log.Warning(
-            "This node has its quorum back, after {Seconds} s", Math.Round((backAt - outage.Began).TotalSeconds, 1));
+        var seconds = Math.Round((backAt - outage.Began).TotalSeconds, 1);
+        if (outage.IsLoss)
+            log.Warning("This node has its quorum back, after {Seconds} s", seconds);
+        else
+            log.Warning("This node reaches a quorum, after {Seconds} s", seconds);
+        announce(
+            outage.IsLoss ? QuorumChange.QuorumBack : QuorumChange.QuorumReached,
+            FormattableString.Invariant($"after {seconds} s"));
         (_outage, _returnLoggedAt) = (null, now);
     }
 
     /// <summary>Records that this node reaches no quorum.</summary>
     /// <param name="members">The members.</param>
     /// <param name="reached">The weight of the members that this node reaches, including its own.</param>
-    /// <param name="missing">The members that this node does not reach.</param>
-    /// <param name="isAlone">Whether no other member answers at all.</param>
+    /// <param name="missing">The members that this node does not reach, sorted by name.</param>
+    /// <param name="seemsCutOff">Whether this node's own network is the likely cause.</param>
     /// <param name="now">The current time.</param>
-    public void OnNoQuorum(Membership members, Int128 reached, List<string> missing, bool isAlone, TimeSpan now)
+    public void OnNoQuorum(Membership members, Int128 reached, List<PeerId> missing, bool seemsCutOff, TimeSpan now)
     {
         var lostAt = _lostAt ??= now;
         _outage?.BackAt = null;
         if (now - lostAt < (_hasHadQuorum ? MinLoss : MinLossAtStart))
             return;
-        _outage ??= new(lostAt);
+        if (_outage is null || (_outage.Began < lostAt && now - lostAt >= FlapTime))
+            _outage = new(lostAt, isLoss: _hasHadQuorum && !members.IsLearner);
         if (!_outage.Named.IsSupersetOf(missing))
         {
+            Warn(members, reached, Names(missing.Select(member => member.Value)), _outage.IsLoss);
+            announce(
+                _outage.IsLoss ? QuorumChange.QuorumLost : QuorumChange.NoQuorum,
+                QuorumWords.Describe(members, reached, missing));
+            _outage.Named.UnionWith(missing);
+        }
+        if (!seemsCutOff || _outage.WasCutOff)
+            return;
+        log.Warning(
+            "No other member answers this node, so it seems to be cut off. If they are running, check its network");
+        announce(QuorumChange.CutOff, QuorumWords.CutOff);
+        _outage.WasCutOff = true;
+    }
+
+    private void Warn(Membership members, Int128 reached, string missing, bool isLoss)
+    {
+        var (total, unit, quorum) = (members.Rule.Total, QuorumWords.UnitOf(members), members.Rule.Quorum);
+        if (members.IsLearner)
+            log.Warning(
+                "This node is not a member, and reaches {Reached} of {Total} {Unit}, of which a quorum needs {Quorum}. "
+                + "If it was removed, stop it. Otherwise bring back the missing members: {Members}",
+                reached, total, unit, quorum, missing);
+        else if (isLoss)
             log.Warning(
                 "This node has lost its quorum: it reaches {Reached} of {Total} {Unit}, and needs {Quorum}. Bring back "
                 + "the missing members, or repair the links to them: {Members}",
-                reached, members.Rule.Total, members.Rule.Total == members.Weights.Count ? "members" : "votes",
-                members.Rule.Quorum, Names(missing));
-            _outage.Named.UnionWith(missing);
-        }
-        if (isAlone && !_outage.WasAlone)
-            log.Warning("No other member answers this node. If they are running, check its network");
-        _outage.WasAlone |= isAlone;
+                reached, total, unit, quorum, missing);
+        else
+            log.Warning(
+                "This node has no quorum yet: it reaches {Reached} of {Total} {Unit}, and needs {Quorum}. Start the "
+                + "missing members, or repair the links to them: {Members}",
+                reached, total, unit, quorum, missing);
     }
 
-    private static string Names(IEnumerable<string> members) =>
-        Printable.Line(string.Join(", ", members.Order(StringComparer.Ordinal)));
+    private static string Names(IEnumerable<string> members) => Printable.Line(string.Join(", ", members));
 
-    // A loss that was logged, until its end is logged.
-    private sealed class Outage(TimeSpan began)
+    // A time without a quorum that was logged, until its end is logged. It is a loss if this node had a quorum before.
+    private sealed class Outage(TimeSpan began, bool isLoss)
     {
         public TimeSpan Began => began;
 
-        public HashSet<string> Named { get; } = new(StringComparer.Ordinal);
+        public bool IsLoss => isLoss;
+
+        public HashSet<PeerId> Named { get; } = [];
 
         public TimeSpan? BackAt { get; set; }
 
-        public bool WasAlone { get; set; }
+        public bool WasCutOff { get; set; }
     }
 }
+
+/// <summary>The kinds of warnings about the quorum. The live page's timeline has these names in its JSON.</summary>
+internal enum QuorumChange
+{
+    QuorumLost,
+    QuorumBack,
+    NoQuorum,
+    QuorumReached,
+    CutOff,
+}
+
+/// <summary>
+/// A warning about the quorum, on the event stream for the live page. It is no public event, because the log leaves
+/// out short changes, which a protocol may need to know.
+/// </summary>
+internal sealed record QuorumNotice(string Instance, QuorumChange Change, string Detail) : ILocalMessage;

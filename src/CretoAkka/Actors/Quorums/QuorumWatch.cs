@@ -1,4 +1,5 @@
 using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Quorums;
 using CretoAkka.Gates;
 
 namespace CretoAkka.Quorums;
@@ -9,6 +10,9 @@ namespace CretoAkka.Quorums;
 internal sealed class QuorumWatch(
     SharedBudget budget, LocalIsolation isolation, Func<PeerId, CircuitGate?> find, NodeClock clock)
 {
+    /// <inheritdoc cref="PeerCircuits.Instance"/>
+    public string Instance { get; init; } = "";
+
     /// <inheritdoc cref="LocalIsolation.Awaited"/>
     public IReadOnlyList<string> AwaitedMembers => isolation.Awaited;
 
@@ -40,11 +44,31 @@ internal sealed class QuorumWatch(
             log.OnQuorum(now);
             return;
         }
+        log.OnNoQuorum(members, reached, Missing(members), SeemsCutOff(members, keepAlive), now);
+    }
+
+    /// <summary>Returns the members that this node does not reach, sorted by name.</summary>
+    public List<PeerId> Missing(Membership members) =>
+    [
+        .. members.Weights.Keys.Where(member => member != members.Self && !budget.IsReached(member))
+            .Order(StringComparer.Ordinal).Select(member => (PeerId)member),
+    ];
+
+    /// <summary>
+    /// Returns whether this member's own network has probably failed: no other member answers, and the last two fell
+    /// silent together. Members that fail by themselves rarely do so at once, and a killed process ends its connection.
+    /// </summary>
+    public bool SeemsCutOff(Membership members, TimeSpan keepAlive)
+    {
         var others = members.Weights.Keys.Where(member => member != members.Self).ToList();
-        var missing = others.FindAll(member => !budget.IsReached(member));
-        var isAlone = missing.Count == others.Count
-            && missing.TrueForAll(member => find(member)?.Peer.IsSilent(keepAlive, now) is not false);
-        log.OnNoQuorum(members, reached, missing, isAlone, now);
+        if (members.IsLearner || others.Exists(member => budget.IsReached(member)))
+            return false;
+        var gates = others.Select(member => find(member)).OfType<CircuitGate>()
+            .OrderByDescending(gate => gate.Peer.Liveness.LastAckAt).ToList();
+        return gates is [var last, var before, ..]
+            && gates.TrueForAll(gate => gate.Peer.IsSilent(keepAlive, clock.Now))
+            && last.Peer.Liveness.LastAckAt - before.Peer.Liveness.LastAckAt <= 2 * keepAlive
+            && gates.Take(2).All(gate => gate.Stats().Outage is not { Failure: FailureCause.Disconnected });
     }
 
     /// <summary>Lets the circuits that opened while this node was cut off probe their peers at once.</summary>
