@@ -26,6 +26,23 @@ public sealed class DirectoryTests : RestartTest
 
     protected override string Store => $"creto.memory.directory = \"\"\"{Folder}\"\"\"";
 
+    [Fact]
+    [Trait("Decision", "D19")]
+    public void A_peer_that_was_removed_while_open_is_still_open_after_a_restart()
+    {
+        using (var first = Start())
+        {
+            Trip(first, "store");
+            first.Circuits.RemovePeer("store");
+            Network.Pass(TimeSpan.FromSeconds(10));
+        }
+
+        var second = Start();
+        second.Circuits.AddPeer("store");
+
+        Assert.Equal(Core.Circuits.CircuitState.Open, second.Circuits.GetState("store"));
+    }
+
     private string[] Snapshots => [.. Directory.GetFiles(Folder, $"{Prefix}-*").OrderBy(NumberOf)];
 
     [Fact]
