@@ -32,13 +32,12 @@ internal static class CircuitHealth
         var (cut, reached) = (WeightOf(members, peers, PeerReach.CutOff), quorum.Reached ?? 0);
         foreach (var (word, weight) in Numbers(members.Rule, cut, reached))
             data[word] = long.CreateSaturating(weight);
-        if (quorum.IsLocalIsolationSuspected)
-            return Unhealthy($"This node seems to be cut off. {trouble}".TrimEnd(), data);
         if (!quorum.IsQuorumReached)
-            return Unhealthy(
-                Invariant(
-                    $"{trouble} Reached: {reached} of {members.Rule.Total}, needed: {members.Rule.Quorum}."),
-                data);
+        {
+            var advice = circuits.SeemsCutOff ? $"{QuorumWords.CutOff}. " : "";
+            var reach = QuorumWords.Describe(members, reached, quorum.Missing);
+            return Unhealthy($"This node has no quorum: it {reach}. {advice}{trouble}".TrimEnd(), data);
+        }
         if (cut > members.Rule.Faulty)
             return Unhealthy(
                 Invariant($"{trouble} Their weight is {cut}; the protocol tolerates {members.Rule.Faulty}."), data);
@@ -63,9 +62,16 @@ internal static class CircuitHealth
         { Stats: var stats } => $"{stats.State}: {stats.Mode}",
     };
 
-    private static string Trouble(IReadOnlyList<PeerReport> peers, QuorumStats quorum) => string.Join(
-        ' ',
-        [.. Unreceived(peers), .. Unreached(peers), .. Away(peers, quorum), .. Detoured(peers), .. Quarantined(peers)]);
+    private static string Trouble(IReadOnlyList<PeerReport> peers, QuorumStats quorum)
+    {
+        // The sentence about a missing quorum already names the members that have failed.
+        var unnamed = peers.Where(peer =>
+            quorum.IsQuorumReached || peer.Reach == PeerReach.NotHeard || !quorum.Missing.Contains(peer.Peer));
+        return string.Join(' ', [
+            .. Unreceived(peers), .. Unreached(unnamed), .. Away(peers, quorum), .. Detoured(peers),
+            .. Quarantined(peers)
+        ]);
+    }
 
     private static IEnumerable<string> Away(IReadOnlyList<PeerReport> peers, QuorumStats quorum)
     {
@@ -79,7 +85,7 @@ internal static class CircuitHealth
         group peer.Peer by peer.MissingTarget into path
         select $"No actor at {Printable.Quote(path.Key)} for the messages of {string.Join(", ", path)}.";
 
-    private static IEnumerable<string> Unreached(IReadOnlyList<PeerReport> peers) =>
+    private static IEnumerable<string> Unreached(IEnumerable<PeerReport> peers) =>
         from peer in peers
         where peer.Reach != PeerReach.Reached && !peer.IsClient
         orderby peer.Reach descending

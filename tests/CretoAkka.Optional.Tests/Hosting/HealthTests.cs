@@ -61,7 +61,9 @@ public sealed class HealthTests
         var health = await node.HealthAsync();
 
         Assert.Equal(HealthStatus.Unhealthy, health.Status);
-        Assert.Equal("Cut off: node-3. Suspected: node-4. Reached: 2 of 4, needed: 3.", health.Description);
+        Assert.Equal(
+            "This node has no quorum: it reaches 2 of 4 members, and needs 3; node-3 and node-4 are missing.",
+            health.Description);
         Assert.Equal(["node-2 Closed", "node-3 Open: ConsecutiveFailures", "node-4 Suspected"], Peers(health));
     }
 

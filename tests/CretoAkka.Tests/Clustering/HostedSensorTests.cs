@@ -54,7 +54,9 @@ public sealed class HostedSensorTests
 
     [Theory]
     [InlineData(
-        true, HealthStatus.Unhealthy, "No answer yet: node-2. Not in the cluster: node-3. Reached: 1 of 3, needed: 2.")]
+        true, HealthStatus.Unhealthy,
+        "This node has no quorum: it reaches 1 of 3 members, and needs 2; node-2 and node-3 are missing. "
+        + "No answer yet: node-2. Not in the cluster: node-3.")]
     [InlineData(false, HealthStatus.Healthy, "No peer is cut off.")]
     public async Task A_declared_member_is_not_reached_while_the_sensor_that_adds_the_peers_has_not_added_it(
         bool addsPeers, HealthStatus status, string description)

@@ -112,7 +112,7 @@ internal static class HealthEndpoints
         if (node.System?.Circuits is not { } circuits)
             return $"{node.Name} is down.";
         if (circuits.GetQuorum().IsLocalIsolationSuspected)
-            return $"{node.Name} seems to be cut off: too few replicas answer it.";
+            return $"Too few replicas answer {node.Name}.";
         var reached = 1 + circuits.GetPeers().Count(peer => peer.Reach == PeerReach.Reached);
         return reached >= node.Spec.Group.Quorum
             ? null
