@@ -105,6 +105,9 @@ public readonly record struct CircuitOutage
     /// <summary>The kind of the last failure before the outage began.</summary>
     public FailureCause Failure { get; init; }
 
+    /// <summary>The name of the exception's type, if a call that threw began the outage.</summary>
+    internal string? ErrorType { get; init; }
+
     /// <summary>The number of times that the circuit was half-open and opened again.</summary>
     public long FailedProbes { get; init; }
 }

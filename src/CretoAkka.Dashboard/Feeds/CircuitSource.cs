@@ -51,6 +51,7 @@ internal sealed class CircuitSource(
         if (Find() is not { } found)
             return new NodeJson(Node, Instance, [], Running: false, Timeline.Now, Quorum: null, [])
             {
+                Headline = $"{Node} is down.",
                 Runbook = runbook,
                 Page = options.PagePath,
             };
@@ -64,20 +65,20 @@ internal sealed class CircuitSource(
             QuorumJson.Of(quorum, peers.Any(peer => peer.Stats.IsSuspected), runbook),
             [.. peers.Select(Read)])
         {
+            Headline = PlainWords.Headline(found.Self.Value, quorum, peers),
+            SeemsCutOff = !quorum.IsQuorumReached && found.SeemsCutOff,
             Runbook = runbook,
             Page = options.PagePath,
         };
 
         CircuitJson Read(PeerReport peer)
         {
-            var evidence = quorum.Charged.Contains(peer.Peer)
-                ? Timeline.EvidenceAgainst(peer.Peer)?.ToString() ?? "Reported"
-                : null;
+            var (isCharged, fault) = (quorum.Charged.Contains(peer.Peer), Timeline.EvidenceAgainst(peer.Peer));
             var recent = Timeline.Recent.Of(peer);
             return CircuitReading.Read(peer, quorum.Membership) with
             {
-                Evidence = evidence,
-                Trouble = Troubles.Of(peer, evidence, recent, Timeline.Outages, runbook),
+                Evidence = isCharged ? fault?.ToString() ?? "Reported" : null,
+                Trouble = Troubles.Of(peer, isCharged ? PlainWords.Of(fault) : null, recent, Timeline.Outages, runbook),
                 Lately = recent,
                 Via = peer.Via?.Value,
                 Client = peer.IsClient,

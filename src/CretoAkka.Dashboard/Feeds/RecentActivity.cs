@@ -43,9 +43,21 @@ internal sealed class RecentActivity(TimeProvider time)
                 && kept.TryPeek(out var before)
                 && now.Continues(before)
                 && now.At > before.At
-                ? now.Since(before) with { OverLimit = kept.Max(now.RefusalsWhileClosedSince) }
+                ? now.Since(before) with
+                {
+                    OverLimit = kept.Max(now.RefusalsWhileClosedSince), SuccessRate = SuccessRate(kept, now),
+                }
                 : null;
         }
+    }
+
+    // With the outcomes from before a silence, a dead peer would look well. With those of the silence, a peer that has
+    // recovered would look dead.
+    private static double? SuccessRate(Queue<Reading> kept, in Reading now)
+    {
+        var first = kept.Append(now).Reverse().TakeWhile(reading => !reading.IsSilent).LastOrDefault(now);
+        var (successes, failures) = (now.Successes - first.Successes, now.Failures - first.Failures);
+        return successes + failures == 0 ? null : (double)successes / (successes + failures);
     }
 
     private void Sample(PeerId peer, in Reading now)
@@ -61,7 +73,7 @@ internal sealed class RecentActivity(TimeProvider time)
 
     private readonly record struct Reading(
         TimeSpan At, long Successes, long Failures, long Delivered, long Overflowed, long Lost, long Rejected,
-        long Trips, bool IsClosed)
+        long Trips, bool IsClosed, bool IsSilent, long Uncounted, long SentBytes, long ReceivedBytes)
     {
         public static Reading Of(PeerReport peer, TimeSpan at) => new(
             at,
@@ -72,7 +84,11 @@ internal sealed class RecentActivity(TimeProvider time)
             peer.LostMessages,
             peer.Stats.Rejected,
             peer.Stats.Trips,
-            peer.Stats.State == CircuitState.Closed);
+            peer.Stats.State == CircuitState.Closed,
+            peer.SilentFor is not null,
+            peer.Stats.Neutral + peer.Stats.Stale,
+            peer.SentBytes,
+            peer.ReceivedBytes);
 
         // A circuit that has been closed all the time refuses only the calls over its limit.
         public long RefusalsWhileClosedSince(Reading before) =>
@@ -82,7 +98,7 @@ internal sealed class RecentActivity(TimeProvider time)
         // restarts, or when the peer is removed and added again.
         public bool Continues(in Reading before) =>
             Successes >= before.Successes && Failures >= before.Failures && Delivered >= before.Delivered
-            && Lost >= before.Lost;
+            && Lost >= before.Lost && SentBytes >= before.SentBytes && ReceivedBytes >= before.ReceivedBytes;
 
         public RecentActivityJson Since(in Reading before)
         {
@@ -92,10 +108,15 @@ internal sealed class RecentActivity(TimeProvider time)
                 seconds,
                 successes,
                 failures,
-                successes + failures == 0 ? null : (double)successes / (successes + failures),
+                SuccessRate: null,
                 (Delivered - before.Delivered) / seconds,
                 Overflowed - before.Overflowed,
-                Lost - before.Lost);
+                Lost - before.Lost)
+            {
+                OutcomesPerSecond = (successes + failures + Uncounted - before.Uncounted) / seconds,
+                SentBytesPerSecond = (SentBytes - before.SentBytes) / seconds,
+                ReceivedBytesPerSecond = (ReceivedBytes - before.ReceivedBytes) / seconds,
+            };
         }
     }
 }

@@ -71,6 +71,7 @@ internal sealed class TimelineWatcher : UntypedActor, IWithTimers
         system.EventStream.Subscribe(watcher, typeof(CircuitProtocol.IEvent));
         system.EventStream.Subscribe(watcher, typeof(QuorumProtocol.IEvent));
         system.EventStream.Subscribe(watcher, typeof(InstanceEvent));
+        system.EventStream.Subscribe(watcher, typeof(QuorumNotice));
     }
 
     private readonly Timelines _timelines;

@@ -155,6 +155,8 @@ internal sealed class Timelines(TimeProvider time)
     {
         if (message is InstanceEvent { Instance: var instance, Event: var inner })
             Of(instance).Record(inner);
+        else if (message is QuorumNotice notice)
+            Of(notice.Instance).Record(notice);
         else
             Of("").Record(message);
     }
@@ -168,16 +170,18 @@ internal static class Entries
     /// </summary>
     public static EntryJson? Of(object message) => message switch
     {
-        CircuitProtocol.CircuitOpened e => Moved(e.Peer, "Open", e.Cause) with { Failure = FailureOf(e) },
-        CircuitProtocol.CircuitHalfOpened e => Moved(e.Peer, "HalfOpen", e.Cause),
-        CircuitProtocol.CircuitClosed e => Moved(e.Peer, "Closed", e.Cause),
+        CircuitProtocol.CircuitOpened e => Moved(e.Peer, "Open", e.Cause, e.Stats) with { Failure = FailureOf(e) },
+        CircuitProtocol.CircuitHalfOpened e => Moved(e.Peer, "HalfOpen", e.Cause, e.Stats),
+        CircuitProtocol.CircuitClosed e => Moved(e.Peer, "Closed", e.Cause, e.Stats),
         CircuitProtocol.IsolationRefused e => new EntryJson
         {
             Kind = EntryKind.Refused, Peer = e.Peer.Value, Word = "Suspected", Cause = e.Refusal.ToString(),
+            Why = WhyOf(e.Cause, e.Stats),
         },
         CircuitProtocol.TripObserved e => new EntryJson
         {
             Kind = EntryKind.Observed, Peer = e.Peer.Value, Word = "WouldOpen", Cause = e.Cause.ToString(),
+            Why = PlainWords.Of(e.Cause),
         },
         CircuitProtocol.ConnectionQuarantined e => new EntryJson
         {
@@ -188,11 +192,14 @@ internal static class Entries
         QuorumProtocol.EvidenceReported e => new EntryJson
         {
             Kind = EntryKind.Evidence, Peer = e.Peer.Value, Word = "Evidence", Cause = e.Kind.ToString(),
+            Why = PlainWords.Of(e.Kind),
         },
         QuorumProtocol.SafetyAlarm e => Quorum("SafetyAlarm", $"{string.Join(", ", e.Signers)} are proven faulty"),
-        QuorumProtocol.BudgetExceeded e => Quorum("BudgetExceeded", Text($"{e.Used} cut off, {e.Limit} tolerated")),
-        QuorumProtocol.LocalIsolationSuspected => Quorum("LocalIsolation", "this node seems to be cut off"),
-        QuorumProtocol.LocalIsolationEnded => Quorum("LocalIsolationEnded", "this node can reach its peers again"),
+        QuorumProtocol.BudgetExceeded e =>
+            Quorum("BudgetExceeded", Text($"{e.Used} open, and the protocol tolerates {e.Limit}")),
+        QuorumProtocol.LocalIsolationSuspected => Quorum("LocalIsolation", "too few members answer"),
+        QuorumProtocol.LocalIsolationEnded => Quorum("LocalIsolationEnded", "enough members answer"),
+        QuorumNotice e => Quorum(e.Change.ToString(), e.Detail),
         QuorumProtocol.MembershipChanged e => Quorum("Membership", Text($"epoch {e.Membership.Epoch}")),
         _ => null,
     };
@@ -205,17 +212,22 @@ internal static class Entries
 
     /// <summary>Returns the entry for a suspected peer that is healthy again.</summary>
     public static EntryJson Trusted(PeerId peer) =>
-        new() { Kind = EntryKind.Trusted, Peer = peer.Value, Word = "Trusted", Cause = "its latest outcomes are good" };
+        new() { Kind = EntryKind.Trusted, Peer = peer.Value, Word = "Trusted", Cause = "it answers again" };
 
-    private static EntryJson Moved(PeerId peer, string state, TransitionCause cause) => new()
+    private static EntryJson Moved(PeerId peer, string state, TransitionCause cause, CircuitStats stats) => new()
     {
         Kind = EntryKind.Circuit,
         Peer = peer.Value,
         Word = state,
         Cause = cause.ToString(),
+        Why = WhyOf(cause, stats),
         IsManual = cause is TransitionCause.ForcedOpen or TransitionCause.ForcedClosed or TransitionCause.Reset
             or TransitionCause.QuarantineReleased,
     };
+
+    // The outage knows more than the event, such as the exception. But a later event has a cause of its own.
+    private static string WhyOf(TransitionCause cause, CircuitStats stats) =>
+        stats.Outage is { } outage && outage.Cause == cause ? PlainWords.Of(outage) : PlainWords.Of(cause);
 
     private static EntryJson Detour(PeerId peer, string word, string cause) =>
         new() { Kind = EntryKind.Detour, Peer = peer.Value, Word = word, Cause = cause };

@@ -8,7 +8,7 @@ internal static class Troubles
 {
     /// <summary>Returns the peer's problem, or null if the peer is healthy.</summary>
     /// <param name="peer">The current state and statistics of the peer's circuit.</param>
-    /// <param name="evidence">The peer's proven fault, or null if there is no evidence against the peer.</param>
+    /// <param name="evidence">The peer's proven fault in words, or null if there is no evidence against it.</param>
     /// <param name="recent">The peer's activity over the last minute, or null if it is not known.</param>
     /// <param name="dates">Provides the start times of the peer's outages.</param>
     /// <param name="runbook">The URL or path of the runbook, used for the link to the alert's section.</param>
@@ -36,10 +36,21 @@ internal static class Troubles
         {
             Since = dated?.Since ?? flapping,
             Cause = (outage?.Cause ?? TransitionCause.None).ToString(),
+            Why = evidence ?? (outage is { } current ? PlainWords.Of(current) : WhyWhileClosed(alert)),
             Failure = outage is { Failure: not FailureCause.Unspecified and var failure } ? failure.ToString() : null,
             FailedProbes = outage?.FailedProbes ?? 0,
             Alert = alert,
             Runbook = Alerts.Link(runbook, alert),
         };
     }
+
+    private static string WhyWhileClosed(string alert) => alert switch
+    {
+        Alerts.CircuitFlapping => "its circuit opens again and again",
+        Alerts.QueueOverflowing => "its queue was full",
+        Alerts.MessagesLost => "messages did not arrive; the log says why",
+        Alerts.CallLimitReached => "too many calls wait for it",
+        Alerts.LinkCut => "the direct link has failed",
+        _ => "",
+    };
 }

@@ -34,7 +34,7 @@ internal sealed class ControlCommands(CircuitSource source)
             circuits.ActorSystem.Log.Warning(
                 "Circuit {Peer} of {Instance}: an operator sent {Command} over HTTP from {Address}, {Result}",
                 peer, circuits.Instance, act, from, reply);
-        source.Timeline.Add(Entries.Act(id, act, reply.ToString(), from));
+        source.Timeline.Add(Entries.Act(id, act, reply.ToString(), from) with { Why = PlainWords.Of(reply) });
         return new(
             reply == CommandReply.Done ? StatusCodes.Status200OK : StatusCodes.Status409Conflict,
             "",
@@ -90,7 +90,7 @@ internal sealed class ControlCommands(CircuitSource source)
         CommandReply.Quarantined => "Refused: the peer is quarantined. Release it first.",
         CommandReply.BudgetSpent =>
             $"Refused: too few members would be left for a quorum. {MissingFrom(quorum)}"
-            + "To force it open anyway, override the limit (--override-budget).",
+            + "To force it open anyway, override the budget (--override-budget).",
         _ => reply.ToString(),
     };
 

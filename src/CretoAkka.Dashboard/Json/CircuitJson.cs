@@ -26,6 +26,9 @@ internal sealed record CircuitJson
     /// <inheritdoc cref="PeerReport.IsClient"/>
     public bool Client { get; init; }
 
+    /// <summary>Whether the peer has no address, and no message was ever sent to it or received from it.</summary>
+    public required bool OnlyCalls { get; init; }
+
     /// <summary>Whether the circuit can only close after the node or the peer has restarted.</summary>
     public required bool NeedsRestart { get; init; }
 

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using CretoAkka.Core.Quorums;
 
 namespace CretoAkka.Dashboard.Json;
@@ -7,6 +8,7 @@ internal static class CircuitReading
 {
     /// <param name="report">The current state and statistics of the peer's circuit.</param>
     /// <param name="members">The membership, or null if no members are declared.</param>
+    [SuppressMessage("Design", "MA0051", Justification = "It only copies one value to each field.")]
     public static CircuitJson Read(PeerReport report, Membership? members)
     {
         var ((_, settings, stats, latency, messages), policy) = (report, report.Settings.Circuit);
@@ -19,6 +21,7 @@ internal static class CircuitReading
             Cause = stats.Cause.ToString(),
             Suspected = stats.IsSuspected,
             Reach = report.Reach.ToString(),
+            OnlyCalls = GetsOnlyCalls(report),
             NeedsRestart = report.NeedsRestart,
             SilentFor = report.SilentFor?.TotalSeconds,
             Weight = members?.WeightOf(report.Peer.Value) ?? 0,
@@ -59,4 +62,7 @@ internal static class CircuitReading
             Bulk = QueueJson.Of(messages.Bulk),
         };
     }
+
+    private static bool GetsOnlyCalls(PeerReport report) =>
+        report is { Address: null, IsClient: false, ReceivedBytes: 0, LostMessages: 0, Messages.Ledger.Accepted: 0 };
 }

@@ -55,6 +55,9 @@ internal sealed record EntryJson
     /// <summary>The cause of the event, or the result of the command.</summary>
     public required string Cause { get; init; }
 
+    /// <summary>The cause in plain words. Null if <see cref="Cause"/> is plain already.</summary>
+    public string? Why { get; init; }
+
     /// <summary>The kind of the last failure before the event, or null if it is not known.</summary>
     public string? Failure { get; init; }
 

@@ -21,6 +21,12 @@ internal sealed record NodeJson(
     QuorumJson? Quorum,
     CircuitJson[] Circuits)
 {
+    /// <summary>One sentence that says whom the node reaches and needs, and who is missing.</summary>
+    public required string Headline { get; init; }
+
+    /// <summary>Whether the node's own network is the likely cause of its missing quorum.</summary>
+    public bool SeemsCutOff { get; init; }
+
     /// <summary>The location of the runbook for this node.</summary>
     public required string Runbook { get; init; }
 

@@ -9,6 +9,9 @@ internal sealed record TroubleJson
     /// <summary>Why the problem began: the name of a <c>TransitionCause</c>.</summary>
     public required string Cause { get; init; }
 
+    /// <summary>The problem in plain words.</summary>
+    public required string Why { get; init; }
+
     /// <summary>The kind of the last failure before the problem began, or null if it is not known.</summary>
     public required string? Failure { get; init; }
 
@@ -29,7 +32,8 @@ internal sealed record TroubleJson
 /// <param name="Successes">The number of successes.</param>
 /// <param name="Failures">The number of failures.</param>
 /// <param name="SuccessRate">
-/// The share of successes, from 0 to 1. Null if there were no successes and no failures.
+/// The share of successes, from 0 to 1, without a silence of the peer and the time before it. Null if that leaves no
+/// successes and no failures.
 /// </param>
 /// <param name="MessagesPerSecond">The number of messages that were delivered to the peer, per second.</param>
 /// <param name="Overflowed">The number of messages that were dropped because a queue was full.</param>
@@ -45,6 +49,15 @@ internal sealed record RecentActivityJson(
 {
     /// <summary>The recent calls that <c>max-concurrent-calls</c> refused while the circuit was closed.</summary>
     public long OverLimit { get; init; }
+
+    /// <summary>The number of calls and pings that have ended, per second.</summary>
+    public double OutcomesPerSecond { get; init; }
+
+    /// <summary>The bytes of messages that were sent to the peer, per second.</summary>
+    public double SentBytesPerSecond { get; init; }
+
+    /// <summary>The bytes of messages that were received from the peer, per second.</summary>
+    public double ReceivedBytesPerSecond { get; init; }
 }
 
 /// <summary>The names of the alerts, each with a section of the same name in the runbook.</summary>

@@ -2,13 +2,14 @@
 
 import { byId, el, setClass, setText } from "./dom.js";
 import { plural } from "./format.js";
-import { withoutClients, wordOf } from "./circuit.js";
+import { whyOf, withoutClients, wordOf } from "./circuit.js";
 import { NodeStream } from "./streams.js";
 import { QuorumLine } from "./quorum.js";
 import { flowText, Matrix } from "./matrix.js";
 import { Cards } from "./cards.js";
 import { Instances } from "./instances.js";
 import { byOperators, everything, Timeline } from "./timeline.js";
+import { isOfIsolation } from "./outages.js";
 import { Troubles } from "./trouble.js";
 import { LatencyChart } from "./chart.js";
 import { Control } from "./control.js";
@@ -56,7 +57,7 @@ function changed(stream, kind, data) {
   if (kind === "hello") follow(data.nodes);
   if (kind === "entries" || kind === "hello") isNews = true;
   // What comes before the first state has happened before this page was opened.
-  if (kind === "entries" && data.length && own.state) announce(data);
+  if (kind === "entries" && data.length && own.state) announce(data.filter((e) => !isOfIsolation(e)));
   if (kind === "hello") control.render(own);
   render();
 }
@@ -81,7 +82,7 @@ function nameApart() {
 
 // Read out: what comes together is said together, and of very much the latest.
 function announce(entries) {
-  const told = entries.slice(-MOST_SAID).map((e) => `${e.peer ?? own.name}: ${wordOf(e)}, ${e.cause}.`);
+  const told = entries.slice(-MOST_SAID).map((e) => `${e.peer ?? own.name}: ${wordOf(e)}, ${whyOf(e)}.`);
   const more = entries.length - told.length;
   setText(byId("news"), (more ? `${plural(more, "entry", "entries")} before. ` : "") + told.join(" "));
 }
@@ -111,8 +112,7 @@ function render() {
 
 function renderWords() {
   const open = withoutClients(own.state?.circuits ?? []).filter((c) => c.state !== "Closed").length;
-  const state = own.flow === "live" ? "" : ` (${own.flow})`;
-  const title = `${open ? `${open} open · ` : ""}${own.name}${state}`;
+  const title = own.flow === "live" ? `${open ? `${open} open · ` : ""}${own.name}` : `${own.name} (${own.flow})`;
   if (own.heardAt !== null && document.title !== title) document.title = title;
   const whose = chosen === own || !control.isReady ? "" : `; commands to ${chosen.name} need its own page`;
   const flow = chosen.flow === "live" ? "" : `, ${flowText(chosen)}`;

@@ -1,8 +1,9 @@
 // One card a peer: everything its circuit, its latencies and its queue say.
 
 import { el, setClass, setHidden, setText } from "./dom.js";
-import { bytes, byName, count, countdown, percent, rate, time } from "./format.js";
-import { isTroubled, latencies, positionOf, silence, undelivered, worst } from "./circuit.js";
+import { bytes, byName, count, countdown, plural, time } from "./format.js";
+import { isTroubled, positionOf, silence, whyOf, worst } from "./circuit.js";
+import { figuresOf } from "./figures.js";
 import { sinceOf, whatToDo } from "./trouble.js";
 
 const modeWords = new Map([
@@ -83,31 +84,15 @@ class Card {
     this.buttons = buttons;
     this.root = el("article", { class: "panel card", "aria-label": peer },
       el("header", {}, el("h3", {}, peer), this.mode, this.state),
-      el("div", { class: "now" }, this.before, this.left, this.what, el("span", { class: "track" }, this.fillBar)),
       this.trouble,
+      (this.now = el("div", { class: "now" },
+        this.before, this.left, this.what, el("span", { class: "track" }, this.fillBar))),
       this.address,
       this.flags,
-      el("dl", { class: "figures" },
-        this.figure("undelivered", "Undelivered"),
-        this.figure("lost", "Lost, total"),
-        this.figure("speed", "Messages/s"),
-        this.figure("lately", "Success, 1 min"),
-        this.figure("rate", "Success, total"),
-        this.figure("failures", "Failures in a row"),
-        this.figure("p50", "p50"),
-        this.figure("p99", "p99"),
-        this.figure("trips", "Trips"),
-        this.figure("sessionTimeout", "Session timeout"),
-        this.figure("callTimeout", "Call timeout"),
-        this.figure("probes", "Probes in flight")),
-      this.queue(),
+      (this.figures = el("dl", { class: "figures" })),
+      (this.queues = this.queue()),
       el("p", { class: "note foot" }, (this.foot = el("span"))),
       buttons?.root);
-  }
-
-  figure(name, label) {
-    const value = (this.fields[name] = el("dd"));
-    return el("div", {}, el("dt", {}, label), value);
   }
 
   queue() {
@@ -121,7 +106,6 @@ class Card {
   }
 
   fill(circuit, stream, runbook) {
-    const f = this.fields;
     const position = positionOf(circuit);
     setText(this.state, position.word);
     setClass(this.state, `pill tone-${position.tone}`);
@@ -132,30 +116,25 @@ class Card {
     this.fillNow(circuit, stream.age);
     this.fillTrouble(circuit, stream.now, runbook);
     this.fillFlags(circuit);
-    const { successRate = null, messagesPerSecond = null } = circuit.lately ?? {};
-    setText(f.lately, successRate === null ? "–" : percent(successRate));
-    setText(f.speed, messagesPerSecond === null ? "–" : rate(messagesPerSecond));
-    setText(f.undelivered, count(undelivered(circuit)));
-    setText(f.lost, Number.isFinite(circuit.lost) ? count(circuit.lost) : "–"); // Older nodes do not count them.
-    setText(f.trips, count(circuit.trips));
-    // Only a closed circuit counts them.
-    const failures = circuit.state === "Closed" ? count(circuit.consecutiveFailures) : "–";
-    setText(f.failures, `${failures} of ${circuit.failureThreshold}`);
-    setText(f.probes, circuit.state === "HalfOpen"
-      ? `${circuit.probesInFlight} of ${circuit.halfOpenMaxCalls}` : `– of ${circuit.halfOpenMaxCalls}`);
-    setText(f.rate, circuit.successes + circuit.failures ? percent(circuit.successRate) : "–");
-    const [p50, p99] = latencies(circuit);
-    setText(f.p50, time(p50));
-    setText(f.p99, time(p99));
-    setText(f.sessionTimeout, time(circuit.sessionTimeout ?? null));
-    setText(f.callTimeout, time(circuit.callTimeout ?? circuit.timeout));
+    this.fillFigures(circuit);
+    setHidden(this.queues, Boolean(circuit.onlyCalls));
     for (const name of classes) this.fillQueue(name, circuit[name]);
     setText(this.foot, footOf(circuit));
+    setHidden(this.foot.parentNode, this.foot.textContent === "");
     this.buttons?.fill(circuit);
+  }
+
+  fillFigures(circuit) {
+    const figures = figuresOf(circuit);
+    if (figures !== this.shown)
+      this.figures.replaceChildren(...figures.map(([label]) => el("div", {}, el("dt", {}, label), el("dd"))));
+    this.shown = figures;
+    figures.forEach(([, read], i) => setText(this.figures.children[i].lastChild, read(circuit)));
   }
 
   // What time, or probes, will do next.
   fillNow(circuit, age) {
+    setHidden(this.now, circuit.suspected); // Its circuit is closed, but that is no good news.
     const left = circuit.changesIn === null ? null : Math.max(0, circuit.changesIn - age);
     const spent = circuit.timeInState + age;
     setText(this.before, left === null && circuit.state === "Closed" ? "closed for" : "");
@@ -168,11 +147,11 @@ class Card {
   }
 
   fillTrouble(circuit, now, runbook) {
-    const since = sinceOf(circuit.trouble, now);
-    const key = JSON.stringify([since, circuit.trouble?.alert, runbook]);
+    const what = circuit.trouble ? [whyOf(circuit.trouble), sinceOf(circuit.trouble, now)].filter(Boolean) : [];
+    const key = JSON.stringify([what, circuit.trouble?.alert, runbook]);
     if (key !== this.told) {
       const help = whatToDo(runbook, circuit.trouble?.alert);
-      this.trouble.replaceChildren(...[since && el("span", {}, since), help].filter(Boolean));
+      this.trouble.replaceChildren(...[what.length > 0 && el("span", {}, what.join(", ")), help].filter(Boolean));
       setHidden(this.trouble, !this.trouble.hasChildNodes());
     }
     this.told = key;
@@ -183,10 +162,10 @@ class Card {
   fillFlags(circuit) {
     const flags = [
       silence(circuit),
-      circuit.evidence && `Evidence: ${circuit.evidence}`,
+      circuit.evidence && "Proven faulty",
       circuit.needsRestart && "Restart this node or the peer: Akka.Remote has quarantined their connection",
-      circuit.via && `The direct link has failed: messages go via ${circuit.via}`,
-      circuit.suspected && "Suspected: it fails, but its circuit stays closed",
+      circuit.via && `Messages go via ${circuit.via}`,
+      circuit.suspected && "Its circuit stays closed, because the quorum needs this peer",
       circuit.busy && "Busy: many messages wait for it, so send less",
     ].filter(Boolean);
     const key = flags.join("|");
@@ -207,23 +186,22 @@ class Card {
 
 function nextOf(circuit) {
   const timed = circuit.changesIn !== null;
-  if (circuit.mode === "ForcedOpen") return timed ? "until half-open" : "open, until it is reset";
+  if (circuit.mode === "ForcedOpen") return timed ? "until it is tried again" : "open, until it is reset";
   if (circuit.mode === "ForcedClosed") return timed ? "until the force ends" : "until it is reset";
   if (circuit.mode === "Quarantined") return "in quarantine, until it is released";
-  if (circuit.state === "Open") return "until half-open";
+  if (circuit.state === "Open") return "until it is tried again";
   if (circuit.state === "HalfOpen")
     return `${timed ? "until open again, " : ""}${circuit.probesSucceeded} of ${circuit.successThreshold} `
       + "probes succeeded";
   return "";
 }
 
-function footOf(circuit) {
+// The name of the cause is for a reader who searches the log or the runbook.
+function footOf({ trouble, onlyCalls, rejected, queuedBytes }) {
   const parts = [
-    circuit.cause === "None" ? null : circuit.cause,
-    circuit.rejected ? `${count(circuit.rejected)} refused` : null,
-    circuit.trickled ? `${count(circuit.trickled)} sent while open` : null,
-    circuit.queuedBytes ? `${bytes(circuit.queuedBytes)} waiting` : null,
-    circuit.session ? "session (its pings count as successes)" : "no session",
+    trouble && trouble.cause !== "None" && `cause: ${trouble.cause}`,
+    !onlyCalls && rejected > 0 && `${plural(rejected, "call", "calls")} refused`,
+    queuedBytes > 0 && `${bytes(queuedBytes)} waiting`,
   ];
   return parts.filter(Boolean).join(" · ");
 }

@@ -1,6 +1,6 @@
 // What a circuit's position is called. State is always a word; the shape and the colour say it again.
 
-import { byName, percent, plural, rate, time } from "./format.js";
+import { byName, plural, time } from "./format.js";
 
 export const positions = {
   closed: { word: "Closed", tone: "closed" },
@@ -8,8 +8,8 @@ export const positions = {
   half: { word: "Half-open", tone: "half" },
   suspected: { word: "Suspected", tone: "suspected" },
   detoured: { word: "Detour", tone: "half" },
-  losing: { word: "Losses", tone: "suspected" },
-  limited: { word: "At its limit", tone: "suspected" },
+  losing: { word: "Messages lost", tone: "suspected" },
+  limited: { word: "Calls refused", tone: "suspected" },
   notHeard: { word: "No answer yet", tone: "idle" },
   silent: { word: "No answer", tone: "suspected" },
   quarantined: { word: "Quarantined", tone: "open" },
@@ -75,25 +75,30 @@ export const latencies = (circuit) => (circuit.silentFor ? [null, null] : [circu
 export const undelivered = ({ critical, normal, bulk }) =>
   [critical, normal, bulk].reduce((sum, queue) => sum + queue.waiting + queue.inFlight, 0);
 
-// What it did over the last minute.
+// The messages that were lost and the calls that were refused in the last minute.
 export function lately(circuit) {
-  if (!circuit.lately) return "";
-  const { seconds, successRate, messagesPerSecond, lost, overLimit } = circuit.lately;
-  const success = successRate === null ? "no outcome" : `${percent(successRate)} of calls and pings succeeded`;
-  const length = seconds < 50 ? `${Math.round(seconds)} s` : "minute";
-  const losses = lost ? `${plural(lost, "message", "messages")} lost, ` : "";
-  const refusals = overLimit ? `${plural(overLimit, "call", "calls")} refused at the limit, ` : "";
-  return `last ${length}: ${losses}${refusals}${success}, ${rate(messagesPerSecond)} messages/s`;
+  const { lost, overLimit } = circuit.lately ?? {};
+  const harms = [
+    lost && `${plural(lost, "message", "messages")} lost`,
+    overLimit && `${plural(overLimit, "call", "calls")} refused`,
+  ].filter(Boolean);
+  return harms.length ? `${harms.join(" and ")} in the last minute` : "";
 }
 
 const tones = {
   refused: "suspected", evidence: "open", restart: "open", act: "act", panel: "act", observed: "half",
 };
 
+const quorumTones = {
+  QuorumLost: "open", NoQuorum: "open", CutOff: "open", SafetyAlarm: "open", QuorumBack: "closed",
+  QuorumReached: "closed",
+};
+
 // What the words of an entry look like.
 export function toneOf(entry) {
   if (entry.kind === "circuit") return { Open: "open", HalfOpen: "half", Closed: "closed" }[entry.word];
   if (entry.kind === "detour") return entry.word === "Direct" ? "closed" : "half";
+  if (entry.kind === "quorum") return quorumTones[entry.word] ?? "idle";
   return tones[entry.kind] ?? "idle";
 }
 
@@ -102,9 +107,16 @@ const words = {
   WouldOpen: "Would open",
   RestartNeeded: "Restart needed",
   SafetyAlarm: "Safety alarm",
-  BudgetExceeded: "Over the limit",
-  LocalIsolation: "Cut off",
-  LocalIsolationEnded: "Connected again",
+  BudgetExceeded: "Too many open",
+  Trusted: "Recovered",
+  QuorumLost: "Quorum lost",
+  QuorumBack: "Quorum back",
+  NoQuorum: "No quorum",
+  QuorumReached: "Quorum reached",
+  CutOff: "Cut off",
 };
 
 export const wordOf = (entry) => words[entry.word] ?? entry.word;
+
+// The cause of an entry or a trouble. Older nodes send only its name.
+export const whyOf = ({ why, cause }) => why ?? (cause === "None" ? "" : cause);

@@ -103,10 +103,8 @@ export function flowText(stream, down) {
 
 function extra(circuit, age) {
   if (circuit.via) return detour(circuit);
-  if (circuit.state === "HalfOpen") return `${circuit.probesSucceeded}/${circuit.successThreshold}`;
-  if (circuit.state === "Closed")
-    return circuit.consecutiveFailures ? `${circuit.consecutiveFailures}/${circuit.failureThreshold}` : "";
-  return circuit.changesIn === null ? "" : `retry in ${wholeSeconds(circuit.changesIn - age)}`;
+  if (circuit.state !== "Open" || circuit.changesIn === null) return "";
+  return `retry in ${wholeSeconds(circuit.changesIn - age)}`;
 }
 
 const wholeSeconds = (left) => (left >= 90 ? time(left) : `${Math.max(0, Math.ceil(left))} s`);

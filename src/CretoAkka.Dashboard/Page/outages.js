@@ -17,8 +17,9 @@ export function linesOf(stream) {
   return lines.filter((line) => !isOfIsolation(line));
 }
 
-// Who is cut off itself suspects all others: an entry of its own says that, once.
-const isOfIsolation = (line) => line.cause === "LocalIsolation" && (line.kind === "refused" || line.kind === "trusted");
+// When too few members answer, a node suspects all of them. The entries about its quorum say that once, and plainly.
+export const isOfIsolation = (line) => line.word.startsWith("LocalIsolation")
+  || (line.cause === "LocalIsolation" && (line.kind === "refused" || line.kind === "trusted"));
 
 // Null: the entry belongs to no outage.
 export const outageOf = (entry) =>

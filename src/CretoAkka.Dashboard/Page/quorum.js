@@ -1,8 +1,8 @@
 // The first line: may the protocol go on?
 
-import { el, setClass, setText } from "./dom.js";
-import { plural } from "./format.js";
-import { isReached, positionOf, withoutClients } from "./circuit.js";
+import { el, setClass, setHidden, setText } from "./dom.js";
+import { time } from "./format.js";
+import { isReached, withoutClients } from "./circuit.js";
 import { whatToDo } from "./trouble.js";
 
 export class QuorumLine {
@@ -23,9 +23,11 @@ export class QuorumLine {
     setText(this.verdict, reading.verdict);
     setClass(this.verdict, `verdict tone-${reading.tone}`);
     setText(this.sentence, reading.sentence);
-    setText(this.detail, reading.detail);
-    this.link(stream?.state);
-    this.draw(stream);
+    setText(this.detail, reading.detail ?? "");
+    // The last state of a node that is gone would look like the present.
+    const state = stream.flow === "live" ? stream.state : null;
+    this.link(state);
+    this.draw(state);
   }
 
   link(state) {
@@ -33,39 +35,39 @@ export class QuorumLine {
     if (key === this.linked) return;
     this.linked = key;
     const help = whatToDo(state?.runbook, state?.quorum?.alert);
-    this.help.replaceChildren(...(help ? [" · ", help] : []));
+    this.help.replaceChildren(...(help ? [" ", help] : []));
   }
 
-  // One block a member, as wide as it weighs; the mark stands where a quorum is full.
-  draw(stream) {
-    const { quorum, circuits } = stream?.state ?? {};
-    const key = JSON.stringify([quorum, circuits?.map((c) => [c.peer, c.weight, c.state, c.suspected, c.reach])]);
+  // One block a member, as wide as it weighs. The reached members come first, and only they are filled.
+  draw(state) {
+    const { quorum, circuits } = state ?? {};
+    const key = JSON.stringify([quorum, circuits?.map((c) => [c.weight, c.reach])]);
     if (key === this.drawn) return;
     this.drawn = key;
     this.bar.replaceChildren();
+    setHidden(this.bar, !quorum);
     if (!quorum) return;
     const members = circuits.filter((c) => c.weight > 0);
-    const reached = members.filter(isReached);
-    const others = members.filter((c) => !isReached(c));
-    const weightOf = (some) => some.reduce((sum, c) => sum + c.weight, 0);
-    const away = Math.max(0, quorum.total - quorum.reached - weightOf(others)); // Missing members that are no peers.
-    const own = quorum.total - weightOf(members) - away;
-    const block = (weight, tone) => {
-      const node = el("span", { class: `block tone-${tone}` });
-      node.style.flexGrow = weight;
-      return node;
-    };
     const mark = el("i", { class: "mark" });
     mark.style.left = `${(100 * quorum.quorum) / quorum.total}%`;
     this.bar.append(
-      ...(own > 0 ? [block(own, "self")] : []),
-      ...reached.map((c) => block(c.weight, "closed")),
-      ...others.map((c) => block(c.weight, positionOf(c).tone)),
-      ...(away > 0 ? [block(away, "open")] : []),
+      ...blocks(members.filter(isReached), quorum.reached, "closed"),
+      ...blocks(members.filter((c) => !isReached(c)), quorum.total - quorum.reached, "open"),
       mark,
-      el("span", { class: "mark-word" }, `quorum ${quorum.quorum}`));
+      el("span", { class: "mark-word" }, `needs ${quorum.quorum}`));
     this.bar.lastChild.style.left = mark.style.left;
   }
+}
+
+// The rest of the total is this node itself, or members that are no peers.
+function blocks(members, total, tone) {
+  const weights = members.map((c) => c.weight);
+  const rest = weights.reduce((left, weight) => left - weight, total);
+  return [rest, ...weights].filter((weight) => weight > 0).map((weight) => {
+    const block = el("span", { class: `block tone-${tone}` });
+    block.style.flexGrow = weight;
+    return block;
+  });
 }
 
 const notUnderstood = {
@@ -75,48 +77,30 @@ const notUnderstood = {
   detail: "Reload the page: the node may have another version now.",
 };
 
+const cutOff = "No other member answers this node, so it seems to be cut off. If they are running, check its network.";
+
 function read(stream, hasTrouble) {
-  if (stream?.flow === "wrong" && !stream.state) return notUnderstood;
-  if (!stream?.state) return { verdict: "Connecting", tone: "idle", sentence: "Connecting to the node.", detail: "" };
-  const state = { ...stream.state, circuits: withoutClients(stream.state.circuits) };
-  const stale = stream.flow !== "live";
-  const open = state.circuits.filter((c) => c.state === "Open").length;
-  const half = state.circuits.filter((c) => c.state === "HalfOpen").length;
-  const opened = plural(open, "circuit open", "circuits open") + (half ? `, ${half} half-open` : "");
-  if (!state.running) return { verdict: "Down", tone: "open", sentence: `${state.node} is down.`, detail: "" };
-  const q = state.quorum;
-  if (!q) return loose(state, opened, stale, hasTrouble);
-  const sentence = `${q.reached} of ${q.total} reachable, tolerates ${q.faulty}, ${opened}, margin ${q.margin}`;
-  const detail = [
-    viewOf(state),
-    q.localIsolation && "this node may be cut off itself",
-    `quorum ${q.quorum}`,
-    `epoch ${q.epoch}`,
-    q.refusals && `a circuit was kept closed ${plural(q.refusals, "time", "times")} to protect the quorum`,
-    q.evictions && `${plural(q.evictions, "peer was", "peers were")} let back in to stay within the limit`,
-  ].filter(Boolean).join(" · ");
-  return { ...verdict(q, stale, hasTrouble), sentence, detail };
+  const { state, flow } = stream;
+  if (flow === "wrong") return notUnderstood;
+  if (flow === "stale") {
+    const sentence = `${stream.name} has not answered this page for ${time(Math.floor(stream.silence))}.`;
+    return { verdict: "No connection", tone: "open", sentence };
+  }
+  if (!state) return { verdict: "Connecting", tone: "idle", sentence: "Connecting to the node." };
+  const detail = [state.instance && `This is the instance ${state.instance}.`, state.seemsCutOff && cutOff];
+  return { ...verdict(state, hasTrouble), sentence: state.headline ?? "", detail: detail.filter(Boolean).join(" ") };
 }
 
-const viewOf = (state) => `as ${state.node} sees it${state.instance ? ` · instance ${state.instance}` : ""}`;
-
-function loose(state, opened, stale, hasTrouble) {
-  const reached = state.circuits.filter(isReached).length;
-  const missing = reached === 0 ? "None reachable" : "Some cut off";
-  return {
-    verdict: stale ? "Stale" : reached === state.circuits.length ? "All reachable" : missing,
-    tone: stale ? "idle" : reached === state.circuits.length && !hasTrouble ? "closed" : "half",
-    sentence: `${reached} of ${plural(state.circuits.length, "peer", "peers")} reachable, ${opened}`,
-    detail: `${viewOf(state)} · no members are declared, so any number of circuits may open`,
-  };
-}
-
-function verdict(q, stale, hasTrouble) {
-  if (stale) return { verdict: "Stale", tone: "idle" };
-  if (q.reached < q.quorum) return { verdict: "No quorum", tone: "open" };
-  if (q.localIsolation) return { verdict: "Cut off", tone: "open" };
-  if (q.margin < 0) return { verdict: "Over the limit", tone: "open" };
-  if (q.reached - q.quorum < 1 || q.margin === 0) return { verdict: "At the limit", tone: "half" };
-  if (q.reached < q.total || hasTrouble) return { verdict: "Degraded", tone: "half" };
-  return { verdict: "Healthy", tone: "closed" };
+// "Healthy" and "Degraded" are words of the health check, which looks at other things.
+function verdict({ running, quorum: q, circuits }, hasTrouble) {
+  if (!running) return { verdict: "Down", tone: "open" };
+  if (q && q.reached < q.quorum) return { verdict: "No quorum", tone: "open" };
+  if (q && q.reached < q.total && (q.alert || q.reached === q.quorum))
+    return { verdict: "Quorum at risk", tone: "half" };
+  const peers = withoutClients(circuits);
+  if (!q && peers.length === 0) return { verdict: "No peers", tone: "idle" };
+  if (!q && !peers.some(isReached)) return { verdict: "None reached", tone: "open" };
+  if (hasTrouble || !peers.every(isReached) || q?.reached < q?.total)
+    return { verdict: "Needs attention", tone: "half" };
+  return { verdict: "All reached", tone: "closed" };
 }

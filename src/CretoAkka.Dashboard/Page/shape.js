@@ -21,12 +21,13 @@ const isLike = (fields) => (v) =>
 const all = (is, names) => Object.fromEntries(names.split(" ").map((name) => [name, is]));
 
 const isTrouble = isLike({
-  since: orNone(isTime), ...all(isText, "cause alert"), failure: orNone(isText), failedProbes: isNumber,
+  since: orNone(isTime), ...all(isText, "cause alert"), ...all(orNone(isText), "failure why"),
+  failedProbes: isNumber,
 });
 
 const isLately = isLike({
   ...all(isNumber, "seconds messagesPerSecond"),
-  ...all(orNone(isNumber), "successRate lost overLimit"),
+  ...all(orNone(isNumber), "successRate lost overLimit outcomesPerSecond sentBytesPerSecond receivedBytesPerSecond"),
 });
 
 const isQueue = isLike(all(isNumber, "waiting inFlight superseded expired delivered"));
@@ -44,7 +45,7 @@ const isCircuit = isLike({
   via: orNone(isName),
   trouble: orNone(isTrouble),
   lately: orNone(isLately),
-  ...all(orNone(isSwitch), "needsRestart client"),
+  ...all(orNone(isSwitch), "needsRestart client onlyCalls"),
   ...all(isQueue, "critical normal bulk"),
 });
 
@@ -58,7 +59,7 @@ const isEntry = isLike({
   number: Number.isSafeInteger,
   time: isTime,
   ...all(isText, "kind word cause"),
-  ...all(orNone(isText), "peer failure from"),
+  ...all(orNone(isText), "peer failure from why"),
   since: orNone(isTime),
   failedProbes: orNone(isNumber),
   isManual: isSwitch,
@@ -82,7 +83,8 @@ const shapes = {
     time: isTime,
     quorum: orNone(isQuorum),
     circuits: (v) => isList(isCircuit, most)(v) && new Set(v.map((c) => c.peer)).size === v.length,
-    runbook: orNone(isText),
+    ...all(orNone(isText), "runbook headline"),
+    seemsCutOff: orNone(isSwitch),
     instance: orNone(isName),
     instances: orNone(isList(isName, MOST_OF_OTHERS)),
   }),

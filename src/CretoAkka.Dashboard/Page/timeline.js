@@ -2,7 +2,7 @@
 
 import { el } from "./dom.js";
 import { clock } from "./format.js";
-import { toneOf, wordOf } from "./circuit.js";
+import { toneOf, whyOf, wordOf } from "./circuit.js";
 import { lengthOf, linesOf, together } from "./outages.js";
 import { seenBy } from "./trouble.js";
 
@@ -47,9 +47,8 @@ function shareOf(each) {
 }
 
 function row(line, nodes) {
-  const why = line.failure ? `${line.cause} (${line.failure})` : line.cause;
   const observers = line.observers?.length > 1 && `seen by ${seenBy(line.observers, nodes)}`;
-  const facts = [line.observers && lengthOf(line), why, observers, line.from && `from ${line.from}`];
+  const facts = [whyOf(line), line.observers && lengthOf(line), observers, line.from && `from ${line.from}`];
   return el("li", {},
     el("time", { datetime: line.time }, clock(line.time)),
     el("span", { class: "path" }, pathOf(line)),

@@ -1,8 +1,10 @@
 // Who is in trouble, the worst first: since when, where, what it did lately, and what to do.
 
 import { el, setHidden } from "./dom.js";
-import { detour, isTroubled, lately, positionOf, silence, undelivered, withoutClients, worst } from "./circuit.js";
-import { count, plural, time, when } from "./format.js";
+import {
+  detour, isTroubled, lately, positionOf, silence, undelivered, whyOf, withoutClients, worst,
+} from "./circuit.js";
+import { plural, time, when } from "./format.js";
 
 const SHOWN = 5;
 const MOST_NAMED = 3;
@@ -61,8 +63,10 @@ const reachOf = ({ state }) =>
   `reaches ${state.circuits.filter((c) => !isMissed(c)).length} of ${plural(state.circuits.length, "peer", "peers")}`;
 
 function textsOf({ circuit, now, observers, blind }, streams, runbook) {
-  if (blind)
-    return { peer: blind.name, word: "Cut off", tone: "half", since: reachOf(blind), facts: [] };
+  if (blind) {
+    const word = blind.state.seemsCutOff ? "Cut off" : "Misses peers";
+    return { peer: blind.name, word, tone: "half", why: `it ${reachOf(blind)}`, facts: [] };
+  }
   const { trouble } = circuit;
   const position = positionOf(circuit);
   const itself = streams.find((s) => s.said === circuit.peer && isBlind(s));
@@ -70,16 +74,16 @@ function textsOf({ circuit, now, observers, blind }, streams, runbook) {
     peer: circuit.peer,
     word: position.word,
     tone: position.tone,
-    since: sinceOf(trouble, now),
+    why: trouble ? whyOf(trouble) : "",
     facts: [
-      hostOf(circuit.address),
+      sinceOf(trouble, now),
+      silence(circuit),
+      undelivered(circuit) > 0 && `${plural(undelivered(circuit), "message", "messages")} undelivered`,
+      lately(circuit),
+      detour(circuit),
       streams.length > 1 && `seen by ${seenBy([...observers], streams.length)}`,
       itself && `${reachOf(itself)} itself`,
-      undelivered(circuit) > 0 && `${count(undelivered(circuit))} undelivered`,
-      detour(circuit),
-      silence(circuit),
-      causeOf(trouble),
-      lately(circuit),
+      hostOf(circuit.address),
     ].filter(Boolean),
     alert: trouble?.alert,
     runbook,
@@ -93,13 +97,7 @@ const hostOf = (path) => /@([^/]+)/.exec(path ?? "")?.[1] ?? path;
 export function sinceOf(trouble, now) {
   if (!trouble?.since) return "";
   const length = Math.max(0, (now - Date.parse(trouble.since)) / 1000);
-  const probes = trouble.failedProbes ? `, ${plural(trouble.failedProbes, "probe", "probes")} failed` : "";
-  return `since ${when(trouble.since)}${length >= 60 ? ` (${time(length).replace(/ \d+ s$/, "")})` : ""}${probes}`;
-}
-
-function causeOf(trouble) {
-  if (!trouble || trouble.cause === "None") return "";
-  return trouble.failure ? `${trouble.cause} (${trouble.failure})` : trouble.cause;
+  return `since ${when(trouble.since)}${length >= 60 ? ` (${time(length).replace(/ \d+ s$/, "")})` : ""}`;
 }
 
 export function seenBy(observers, nodes) {
@@ -110,7 +108,7 @@ function row(texts) {
   return el("li", { class: `tone-${texts.tone}` },
     el("span", { class: "pill" }, texts.word),
     el("strong", { class: "peer" }, texts.peer),
-    el("span", { class: "since" }, texts.since),
+    el("span", { class: "why" }, texts.why),
     whatToDo(texts.runbook, texts.alert),
     el("span", { class: "note" }, texts.facts.join(" · ")));
 }

@@ -19,16 +19,16 @@ public sealed class DemoPageTests(Chromium chromium)
             demo.Link, new() { ViewportSize = new() { Width = 1280, Height = 800 }, ColorScheme = ColorScheme.Dark });
         await using var phone = await chromium.OpenAsync(
             demo.Page, new() { ViewportSize = new() { Width = 390, Height = 844 }, IsMobile = true, HasTouch = true });
-        await page.QuorumSaysAsync("4 of 4 reachable, tolerates 1, 0 circuits open, margin 1");
+        await page.QuorumSaysAsync("node-1 reaches 4 of 4 members, and needs 3.");
         await Expect(page.Page.Locator("table.matrix tbody tr")).ToHaveCountAsync(4);
         await page.PictureAsync("page-healthy");
 
         await demo.FaultAsync("node-4", "hang");
         await demo.StateAsync("node-4", "Open");
         await page.SaysAsync("node-4", "Open", SeenWithin);
-        await page.QuorumSaysAsync("3 of 4 reachable, tolerates 1, 1 circuit open, margin 0", SeenWithin);
+        await page.QuorumSaysAsync("node-1 reaches 3 of 4 members, and needs 3; node-4 is missing.", SeenWithin);
         await CountsDownAsync(page, "node-4");
-        await Expect(page.Page.Locator("#timeline")).ToContainTextAsync("node-4Opensince ");
+        await Expect(page.Page.Locator("#timeline")).ToContainTextAsync("node-4Openit does not answer · since ");
         await Expect(page.Page.Locator("#troubles")).ToContainTextAsync("seen by node-1, node-2, node-3");
         await page.SaysAsync("node-4", "Open");
         await page.PictureAsync("page-open");
@@ -38,7 +38,7 @@ public sealed class DemoPageTests(Chromium chromium)
 
         await demo.FaultAsync("node-4", "resume");
         await page.SaysAsync("node-4", "Closed");
-        await page.QuorumSaysAsync("4 of 4 reachable");
+        await page.QuorumSaysAsync("reaches 4 of 4");
         Assert.Empty(page.Errors.Concat(dark.Errors).Concat(phone.Errors));
         Assert.All(page.Requests, url => Assert.StartsWith("http://127.0.0.1:", url, StringComparison.Ordinal));
     }
@@ -59,8 +59,8 @@ public sealed class DemoPageTests(Chromium chromium)
         await ClickAsync(page, "node-2", "Reset");
         await page.SaysAsync("node-2", "Closed", SeenWithin);
 
-        await Expect(page.Page.Locator("#acts")).ToContainTextAsync("resetDone · from 127.0.0.1");
-        await Expect(page.Page.Locator("#acts")).ToContainTextAsync("force-openBudgetSpent · from 127.0.0.1");
+        await Expect(page.Page.Locator("#acts")).ToContainTextAsync("resetdone · from 127.0.0.1");
+        await Expect(page.Page.Locator("#acts")).ToContainTextAsync("force-openrefused, because the quorum needs");
         await Expect(page.Page.Locator("#panel button")).ToHaveCountAsync(11);
     }
 
@@ -90,17 +90,20 @@ public sealed class DemoPageTests(Chromium chromium)
     {
         var demo = await Demo.StartAsync(control: false, Demo.UnusualPort());
         await using var page = await chromium.OpenAsync(demo.Page);
-        await page.QuorumSaysAsync("4 of 4 reachable");
+        await page.QuorumSaysAsync("reaches 4 of 4");
         await Expect(page.Page.Locator("#nodes .live")).ToHaveCountAsync(4);
         Assert.Empty(page.Errors);
 
         await demo.DisposeAsync();
-        await Expect(page.Page.Locator("#quorum .verdict")).ToHaveTextAsync("Stale", new() { Timeout = 10_000 });
+        await Expect(page.Page.Locator("#quorum .verdict"))
+            .ToHaveTextAsync("No connection", new() { Timeout = 10_000 });
+        await page.QuorumSaysAsync("node-1 has not answered this page for");
+        await Expect(page.Page.Locator("#quorum .bar")).ToBeHiddenAsync();
         await Expect(page.Page.Locator("#nodes .stale")).ToHaveCountAsync(4);
 
         await using var again = await Demo.StartAsync(control: false, demo.Url.Port);
         await Expect(page.Page.Locator("#nodes .live")).ToHaveCountAsync(4, new() { Timeout = 20_000 });
-        await page.QuorumSaysAsync("4 of 4 reachable");
+        await page.QuorumSaysAsync("reaches 4 of 4");
         await page.SaysAsync("node-4", "Closed");
         // The only errors are the failed connections.
         Assert.All(page.Errors, error => Assert.Contains("net::ERR_", error, StringComparison.Ordinal));

@@ -53,9 +53,8 @@ public sealed class HostPageTests(Chromium chromium)
         await using var host = await DashboardHost.StartAsync();
         await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
 
-        await page.QuorumSaysAsync("0 of 0 peers reachable");
+        await page.QuorumSaysAsync("node-1 has no peers yet.");
         await Expect(page.Page.Locator("#cards")).ToContainTextAsync("No peers yet");
-        await Expect(page.Page.Locator("#quorum")).ToContainTextAsync("no members are declared");
 
         host.Circuits.AddPeer("node-2");
         await page.SaysAsync("node-2", "Closed");
@@ -70,8 +69,8 @@ public sealed class HostPageTests(Chromium chromium)
         host.Circuits.SetMembership(1, [host.Circuits.Self, "x", "y", "z"]);
         await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
 
-        await page.QuorumSaysAsync("1 of 4 reachable");
-        await Expect(page.Page.Locator("#quorum .block.tone-self")).ToHaveCSSAsync("flex-grow", "1");
+        await page.QuorumSaysAsync("reaches 1 of 4 members");
+        await Expect(page.Page.Locator("#quorum .block.tone-closed")).ToHaveCSSAsync("flex-grow", "1");
         await Expect(page.Page.Locator("#quorum .block.tone-open")).ToHaveCSSAsync("flex-grow", "3");
     }
 
@@ -93,7 +92,7 @@ public sealed class HostPageTests(Chromium chromium)
         for (var i = 0; i < 5; i++)
             host.Circuits.RecordFailure("node-2");
         await page.SaysAsync("node-2", "Open");
-        await Expect(page.Page.Locator("#news")).ToContainTextAsync("node-2: Open, ConsecutiveFailures.");
+        await Expect(page.Page.Locator("#news")).ToContainTextAsync("node-2: Open, the application reported");
 
         await rows.First.FocusAsync();
         await page.Page.Keyboard.PressAsync("Tab");

@@ -104,7 +104,7 @@ public sealed class LatencyChartTests(Chromium chromium)
         await using var page = await OpenAsync(host);
 
         await Expect(page.Card("node-1")).ToContainTextAsync("silent for 27 s");
-        await Expect(page.Card("node-1")).ToContainTextAsync("Failures in a row– of 5");
+        await Expect(page.Card("node-1")).ToContainTextAsync("Failures in a row–");
         await Expect(page.Page.Locator("table.matrix td.tone-open")).ToContainTextAsync("retry in ");
         await Expect(Value(page)).ToHaveTextAsync("p50 –, p99 –");
         var line = await page.Page.Locator("#chart .lines .line-1.p50").GetAttributeAsync("d");

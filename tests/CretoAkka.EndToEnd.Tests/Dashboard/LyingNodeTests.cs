@@ -78,7 +78,7 @@ public sealed class LyingNodeTests(Chromium chromium)
         await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
 
         await Expect(Row(page, $"node-1 ({liar.Address["http://".Length..]})")).ToBeVisibleAsync();
-        await page.QuorumSaysAsync("0 of 0 peers reachable");
+        await page.QuorumSaysAsync("node-1 has no peers yet.");
         Assert.Empty(page.Errors);
     }
 

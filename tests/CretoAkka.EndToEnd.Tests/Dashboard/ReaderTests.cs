@@ -87,7 +87,7 @@ public sealed class ReaderTests(Chromium chromium)
     {
         await using var host = await HostAsync();
         await using var page = await OpenAsync(host);
-        await Expect(page.Page.Locator("#quorum .verdict")).ToHaveTextAsync("At the limit");
+        await Expect(page.Page.Locator("#quorum .verdict")).ToHaveTextAsync("Quorum at risk");
 
         await page.Page.EvaluateAsync("""
             () => {
@@ -103,15 +103,20 @@ public sealed class ReaderTests(Chromium chromium)
         await page.SaysAsync("node-3", "Closed");
         await page.Card("node-2").GetByRole(Microsoft.Playwright.AriaRole.Button, new() { Name = "Reset" })
             .ClickAsync();
-        await Expect(page.Page.Locator("#quorum .verdict")).ToHaveTextAsync("Healthy");
+        await Expect(page.Page.Locator("#quorum .verdict")).ToHaveTextAsync("All reached");
 
         var reader = await Reader.OfAsync(page.Page);
         var live = reader.Of("status").ToList();
         Assert.All(live, node => Assert.Equal("polite", node.Live));
-        Assert.Contains(live, node => reader.Text(node) == "Healthy");
+        Assert.Contains(live, node => reader.Text(node) == "All reached");
         Assert.Contains(live, node => reader.Text(node).StartsWith("node-2: reset.", StringComparison.Ordinal));
         var said = await page.Page.EvaluateAsync<string>("window.said.join(' ')");
-        foreach (var move in new[] { "node-3: Closed, Reset.", "node-2: Open, ForcedOpen.", "node-2: Closed, Reset." })
+        string[] moves =
+        [
+            "node-3: Closed, an operator reset its circuit.", "node-2: Open, an operator opened its circuit.",
+            "node-2: Closed, an operator reset its circuit.",
+        ];
+        foreach (var move in moves)
             Assert.Contains(move, said, StringComparison.Ordinal);
     }
 
@@ -121,7 +126,8 @@ public sealed class ReaderTests(Chromium chromium)
             "creto.quorum.members { node-1 = 1, node-2 = 1, node-3 = 1 }\ncreto.quorum.fault-model = crash",
             options => options.Panel = new DashboardPanel(
                 "Faults", [new DashboardAct("node-2", "pause", _ => Task.FromResult("Paused."))]));
-        host.Circuits.AddPeer("node-2");
+        host.Circuits.AddPeer("node-2", host.System.DeadLetters);
+        host.Circuits.AddPeer("node-3", host.System.DeadLetters);
         host.Circuits.ForceOpen("node-3");
         return host;
     }

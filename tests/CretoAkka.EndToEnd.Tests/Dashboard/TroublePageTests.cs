@@ -77,7 +77,7 @@ public sealed class TroublePageTests(Chromium chromium)
         await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
 
         await Expect(page.Page.Locator(".verdict")).ToContainTextAsync("No quorum", Patient);
-        await Expect(page.Page.Locator(".sentence")).ToContainTextAsync("1 of 3 reachable", Patient);
+        await Expect(page.Page.Locator(".sentence")).ToContainTextAsync("reaches 1 of 3 members", Patient);
         await Expect(page.Page.Locator("#cards article").First).ToContainTextAsync("No answer", Patient);
         await page.PictureAsync("observe-only");
         Assert.Empty(page.Errors);
@@ -96,8 +96,8 @@ public sealed class TroublePageTests(Chromium chromium)
 
         await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
 
-        await Expect(page.Page.Locator("#troubles li")).ToContainTextAsync("282 calls refused at the limit", Patient);
-        await Expect(page.Page.Locator("#troubles .pill")).ToHaveTextAsync("At its limit");
+        await Expect(page.Page.Locator("#troubles li")).ToContainTextAsync("282 calls refused", Patient);
+        await Expect(page.Page.Locator("#troubles .pill")).ToHaveTextAsync("Calls refused");
         await Expect(page.Page.Locator("#troubles a[href$='#calllimitreached']")).ToBeVisibleAsync();
         await page.PictureAsync("at-limit");
         Assert.Empty(page.Errors);
@@ -113,8 +113,8 @@ public sealed class TroublePageTests(Chromium chromium)
 
         await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
 
-        await Expect(page.Page.Locator(".verdict.tone-closed")).ToContainTextAsync("All reachable", Patient);
-        await Expect(page.Page.Locator(".sentence")).ToContainTextAsync("1 of 1 peer reachable, 0 circuits", Patient);
+        await Expect(page.Page.Locator(".verdict.tone-closed")).ToContainTextAsync("All reached", Patient);
+        await Expect(page.Page.Locator(".sentence")).ToContainTextAsync("server reaches 1 of 1 peer.", Patient);
         await Expect(page.Page.Locator("#cards article", new() { HasText = "job" })).ToContainTextAsync("Open");
         await Expect(page.Page.Locator("#trouble")).ToBeHiddenAsync();
         await Expect(page.Page).ToHaveTitleAsync("server");
@@ -133,7 +133,7 @@ public sealed class TroublePageTests(Chromium chromium)
         await Expect(page.Page.Locator("#troubles li a[href$='#linkcut']"))
             .ToHaveTextAsync("What to do: LinkCut", new() { Timeout = Patient.Timeout });
         await Expect(page.Page.Locator("#troubles .pill")).ToHaveTextAsync("Detour");
-        await Expect(page.Page.GetByText("Degraded", new() { Exact = true })).ToBeVisibleAsync();
+        await Expect(page.Page.Locator(".verdict")).ToHaveTextAsync("Needs attention");
         await page.PictureAsync("detour");
         Assert.Empty(page.Errors);
     }
@@ -153,15 +153,15 @@ public sealed class TroublePageTests(Chromium chromium)
 
         Send("node-2", 112);
         await Expect(page.Page.Locator("#troubles li")).ToContainTextAsync("112 messages lost", Patient);
-        await Expect(page.Page.Locator("#troubles .pill")).ToHaveTextAsync("Losses");
-        await Expect(page.Page.Locator(".verdict")).ToContainTextAsync("Degraded", Patient);
+        await Expect(page.Page.Locator("#troubles .pill")).ToHaveTextAsync("Messages lost");
+        await Expect(page.Page.Locator(".verdict")).ToContainTextAsync("Needs attention", Patient);
         await page.PictureAsync("lost");
 
         nodes[1].Kill();
         nodes[2].IsPaused = true;
         Send("node-3", 75);
         await Expect(page.Page.Locator(".verdict")).ToContainTextAsync("No quorum", Patient);
-        await Expect(page.Page.Locator("#troubles")).ToContainTextAsync("75 undelivered", Patient);
+        await Expect(page.Page.Locator("#troubles")).ToContainTextAsync("75 messages undelivered", Patient);
         await Expect(page.Page.Locator("a[href$='#quorumlost']")).ToBeVisibleAsync();
         await page.PictureAsync("no-quorum");
         Assert.Empty(page.Errors);
@@ -181,26 +181,27 @@ public sealed class TroublePageTests(Chromium chromium)
         host.Circuits.AddPeer("node-2");
         host.Circuits.ForceOpen("node-3");
         await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
-        await Expect(page.Page.Locator(".verdict")).ToContainTextAsync("Some cut off", Patient);
+        await Expect(page.Page.Locator(".verdict")).ToContainTextAsync("Needs attention", Patient);
 
         host.Circuits.ForceOpen("node-2");
 
-        await Expect(page.Page.Locator(".verdict")).ToContainTextAsync("None reachable", Patient);
+        await Expect(page.Page.Locator(".verdict")).ToContainTextAsync("None reached", Patient);
     }
 
     [ChromiumFact]
-    public async Task Refused_trips_are_explained_in_a_sentence_and_only_if_there_are_some()
+    public async Task A_circuit_that_may_not_open_is_explained_on_its_card_and_leaves_no_count_in_the_headline()
     {
         await using var host = await DashboardHost.StartAsync();
         host.Circuits.SetMembership(1, ["node-1", "node-2", "node-3"]);
         await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
-        var detail = page.Page.GetByText("as node-1 sees it");
-        await Expect(detail).ToHaveTextAsync("as node-1 sees it · quorum 2 · epoch 1");
 
         for (var i = 0; i < 5; i++)
             host.Circuits.RecordFailure("node-2");
 
-        await Expect(detail).ToContainTextAsync("a circuit was kept closed 1 time to protect the quorum", Patient);
+        await Expect(page.Card("node-2")).ToContainTextAsync("stays closed, because the quorum needs", Patient);
+        host.Circuits.Reset("node-2");
+        await Expect(page.Page.Locator(".quorum-words"))
+            .ToHaveTextAsync("All reachednode-1 reaches 3 of 3 members, and needs 2.");
     }
 
     [ChromiumFact]
@@ -221,10 +222,10 @@ public sealed class TroublePageTests(Chromium chromium)
         }
 
         var lines = page.Page.Locator("#timeline li");
-        await Expect(lines).ToContainTextAsync(["12 probes failed · ConsecutiveFailures (Timeout)"]);
-        await Expect(page.Page.Locator("#troubles")).ToContainTextAsync("12 probes failed");
+        await Expect(lines).ToContainTextAsync(["12 probes failed"]);
+        await Expect(lines).ToContainTextAsync(["its calls timed out"]);
         host.Circuits.Reset("node-2");
-        await Expect(lines).ToContainTextAsync(["Closedafter "]);
+        await Expect(lines).ToContainTextAsync(["Closedits calls timed out · after "]);
         await Expect(lines).ToHaveCountAsync(1);
         await Expect(page.Page.Locator("#trouble")).ToBeHiddenAsync();
         Assert.Empty(page.Errors);
@@ -239,11 +240,11 @@ public sealed class TroublePageTests(Chromium chromium)
         Array.ForEach(others, host.Circuits.AddPeer);
         host.Circuits.AddPeer("client");
         host.Circuits.SetMembership(9, [host.Circuits.Self, .. others]);
-        await Expect(page.Page.Locator(".verdict")).ToHaveTextAsync("Healthy");
+        await Expect(page.Page.Locator(".verdict")).ToHaveTextAsync("All reached");
 
         host.Circuits.ForceOpen("client");
 
-        await Expect(page.Page.Locator(".verdict")).ToHaveTextAsync("Degraded");
+        await Expect(page.Page.Locator(".verdict")).ToHaveTextAsync("Needs attention");
     }
 
     [ChromiumFact]

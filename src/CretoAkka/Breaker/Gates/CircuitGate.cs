@@ -812,7 +812,7 @@ internal sealed class CircuitGate : ICircuitView
         _isSuspectedOfFailing =
             after.IsSuspected && (_isSuspectedOfFailing || _average.Value >= IsolationPolicy.TrustBelow);
         _circuit = after;
-        _outage = _outage.After(before, after, step.Observed, now);
+        _outage = _outage.After(before, after, step.Observed, now, error);
         if (before.Generation == after.Generation)
             _published.Circuit = after;
         else

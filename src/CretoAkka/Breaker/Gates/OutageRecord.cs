@@ -21,6 +21,8 @@ internal sealed record OutageRecord
 
     private FailureCause Failure { get; init; }
 
+    private string? ErrorType { get; init; }
+
     private long FailedProbes { get; init; }
 
     /// <summary>
@@ -32,6 +34,7 @@ internal sealed record OutageRecord
         Length = now > since ? now - since : TimeSpan.Zero,
         Cause = Cause,
         Failure = Failure,
+        ErrorType = ErrorType,
         FailedProbes = FailedProbes,
     };
 
@@ -42,7 +45,9 @@ internal sealed record OutageRecord
     /// Why the circuit would have opened, if this change is a trip that was only observed and not carried out.
     /// </param>
     /// <param name="now">The time of the change.</param>
-    public OutageRecord After(Circuit before, Circuit after, TransitionCause observed, TimeSpan now)
+    /// <param name="error">The exception of the call that caused the change, if any.</param>
+    public OutageRecord After(
+        Circuit before, Circuit after, TransitionCause observed, TimeSpan now, CallError error = default)
     {
         var isClosed = after.State == CircuitState.Closed;
         if (isClosed && !after.IsSuspected)
@@ -54,6 +59,7 @@ internal sealed record OutageRecord
                 Since = isClosed ? now : after.EnteredAt,
                 Cause = isClosed ? observed : after.Cause,
                 Failure = after.LastFailure,
+                ErrorType = error.Read()?.GetType().Name,
             };
         var isReopened = before.State == CircuitState.HalfOpen
             && after.Cause is TransitionCause.ProbeFailed or TransitionCause.HalfOpenExpired;
