@@ -15,6 +15,7 @@ internal sealed class PeersCommand
     private readonly Argument<NodeUrl[]> _urls = OperatorCommands.Urls();
     private readonly Option<string?> _instance = OperatorCommands.Instance();
     private readonly Option<bool> _json = new("--json") { Description = "Prints a line of JSON for each node." };
+    private readonly Option<bool> _wide = new("--wide") { Description = "Prints the columns that do not fit, too." };
 
     private readonly Option<string?> _token = new("--token")
     {
@@ -46,7 +47,7 @@ internal sealed class PeersCommand
     {
         Command = new Command("peers", "Lists the circuits of running nodes, or forces, resets or releases them.")
         {
-            _urls, _json, _instance, _token, _length, _override,
+            _urls, _json, _wide, _instance, _token, _length, _override,
         };
         foreach (var act in _acts)
             Command.Add(act);
@@ -55,7 +56,9 @@ internal sealed class PeersCommand
             var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
             var (width, height) = output == Console.Out && RunConsole.SystemTerminal is { Profile: var screen }
                 ? (screen.Width, screen.Height)
-                : (int.MaxValue, int.MaxValue);
+                : (PeerListing.UsualWidth, int.MaxValue);
+            if (parsed.GetValue(_wide))
+                width = int.MaxValue;
             return new PeersRun(Options(parsed), output, error, width, height).RunAsync(cancellation);
         });
     }

@@ -29,11 +29,22 @@ internal static class CircuitText
 
     /// <summary>The success rate over the last minute.</summary>
     public static string Success(CircuitReport circuit) =>
-        circuit.Lately?.SuccessRate is { } rate ? Text($"{Math.Floor(rate * 1000) / 10:0.#} %") : "-";
+        circuit is { SilentFor: null, Lately.SuccessRate: { } rate } ? Percent(rate) : "-";
 
     /// <summary>The messages delivered per second over the last minute.</summary>
     public static string Speed(CircuitReport circuit) =>
-        circuit.Lately is { } lately ? Text($"{lately.MessagesPerSecond:0.#}") : "-";
+        circuit is { SilentFor: null, Lately: { } lately } ? Text($"{lately.MessagesPerSecond:0.#}") : "-";
+
+    /// <summary>The messages that wait, and those that were sent but not acknowledged.</summary>
+    public static string Undelivered(CircuitReport circuit) => Text($"{(long)circuit.Queued + circuit.Outstanding}");
+
+    /// <summary>A latency, unless it is from before the peer's silence.</summary>
+    public static string Latency(CircuitReport circuit, double? seconds) =>
+        Time(circuit.SilentFor is null ? seconds : null);
+
+    /// <summary>The calls per second over the last minute, if the peer only gets calls.</summary>
+    public static string Calls(CircuitReport circuit) =>
+        circuit is { OnlyCalls: true, Lately.OutcomesPerSecond: { } calls } ? Text($"{calls:0.#}") : "-";
 
     /// <summary>The host and port from the peer's actor path.</summary>
     public static string Host(CircuitReport circuit)
@@ -43,13 +54,14 @@ internal static class CircuitText
         return Printable(host.Length == path.Length ? "" : host.Split('/')[0]);
     }
 
-    /// <summary>The cause of the peer's trouble if it has any, otherwise of the circuit's last transition.</summary>
+    /// <summary>The cause of the peer's trouble in words. An older node reports only the name of a cause.</summary>
     public static string Cause(CircuitReport circuit) => Printable(circuit switch
     {
+        { Trouble.Why: { } why } => why,
         { Evidence: { } evidence } => evidence,
         { Trouble: { Cause: not ("" or "None") and var cause, Failure: { } failure } } => $"{cause} ({failure})",
         { Trouble.Cause: not ("" or "None") and var cause } => cause,
-        { Cause: "None" } => "",
+        { Cause: "None" } or { State: "Closed" } => "",
         _ => circuit.Cause,
     });
 
@@ -71,8 +83,26 @@ internal static class CircuitText
             .Select(alert => Printable($"what to do: {runbook}#{alert!.ToLowerInvariant()}", SentenceLength));
     }
 
-    /// <summary>A short description of the circuit's state.</summary>
+    /// <summary>The circuit's state, in the words of the live page.</summary>
     public static string Position(CircuitReport circuit) => Printable(circuit switch
+    {
+        { Mode: not "Automatic", Reach: "NotHeard" } => "No answer",
+        { State: "Closed", Suspected: false, Lately.Lost: > 0 } => "Messages lost",
+        { Mode: "Quarantined" or "Off" } => circuit.Mode,
+        { Mode: "ForcedOpen" } => "Forced open",
+        { Mode: "ForcedClosed" } => "Forced closed",
+        { State: "HalfOpen" } => "Half-open",
+        { State: not "Closed" } => circuit.State,
+        { Suspected: true } => "Suspected",
+        { Lately.OverLimit: > 0 and var refused } => Text($"Calls refused: {refused}"),
+        { Via: { } carrier } => $"Detour via {carrier}",
+        { Reach: "NotHeard" } => "No answer yet",
+        { Mode: "ObserveOnly" } => "Observed",
+        _ => circuit.State,
+    });
+
+    /// <summary>The circuit's state in the names that the log uses, for lines that scripts may search.</summary>
+    public static string LoggedPosition(CircuitReport circuit) => Printable(circuit switch
     {
         { Mode: not "Automatic", Reach: "NotHeard" } => $"no answer ({circuit.Mode})",
         { Mode: not "Automatic" } => $"{circuit.State} ({circuit.Mode})",
@@ -84,25 +114,27 @@ internal static class CircuitText
         _ => circuit.State,
     });
 
-    /// <summary>The node and its quorum on one line.</summary>
-    public static string Head(NodeReading node) => node switch
+    /// <summary>The headline of the node's page.</summary>
+    public static string Head(NodeReading node) =>
+        (node.Instance.Length == 0 ? "" : $"[{Printable(node.Instance)}] ")
+        + (node.Quorum is { } q && q.Reached < q.Quorum ? "No quorum: " : "")
+        + Printable(node.Headline ?? HeadlineOfOlderNode(node), SentenceLength)
+        + (node.SeemsCutOff ? " It seems to be cut off." : "");
+
+    private static string HeadlineOfOlderNode(NodeReading node) => node switch
     {
-        { Running: false } => $"{Name(node)} is down",
-        { Quorum: null, Circuits.Length: 1 } => $"{Name(node)}: 1 peer",
-        { Quorum: null } => Text($"{Name(node)}: {node.Circuits.Length} peers"),
-        { Quorum: { } q } => (q.Reached < q.Quorum ? "No quorum at " : "")
-            + Text($"{Name(node)}: {q.Reached} of {q.Total} reached, {q.Quorum} needed; ")
-            + Text($"{q.Cut} of {q.Limit} cut off{(q.LocalIsolation ? "; this node seems to be cut off" : "")}"),
+        { Running: false } => $"{node.Node} is down.",
+        { Quorum: { } q } => Text($"{node.Node} reaches {q.Reached} of {q.Total} members, and needs {q.Quorum}."),
+        { Circuits.Length: 1 } => $"{node.Node} has 1 peer.",
+        _ => Text($"{node.Node} has {node.Circuits.Length} peers."),
     };
 
-    private static string Name(NodeReading node) => node.Instance.Length == 0
-        ? Printable(node.Node)
-        : $"{Printable(node.Node)}, {Printable(node.Instance)}";
+    private static string Percent(double share) => Text($"{Math.Floor(share * 1000) / 10:0.#} %");
 
     /// <summary>A change of one circuit on one line.</summary>
     public static string Change(NodeReading node, CircuitReport circuit) => Text(
         $"{node.Time.UtcDateTime:HH:mm:ss.f}  {Printable(node.Node)}: {Printable(circuit.Peer)} is ")
-        + $"{Position(circuit)}{(circuit.Cause is "" or "None" ? "" : " because of " + Printable(circuit.Cause))}"
+        + LoggedPosition(circuit) + (circuit.Cause is "" or "None" ? "" : " because of " + Printable(circuit.Cause))
         + (Since(circuit, node.Time) is { Length: > 0 } since ? $", in trouble since {since}" : "")
         + FailedProbes(circuit) switch { "" => "", "1" => ", 1 probe failed", var count => $", {count} probes failed" };
 

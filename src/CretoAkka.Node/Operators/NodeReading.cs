@@ -22,6 +22,11 @@ internal sealed record NodeReading
 
     public DateTimeOffset Time { get; set; }
 
+    /// <summary>The sentence at the top of the node's page. Null if the node's version does not report it.</summary>
+    public string? Headline { get; set; }
+
+    public bool SeemsCutOff { get; set; }
+
     public QuorumReading? Quorum { get; set; }
 
     public CircuitReport[] Circuits { get; set; } = [];
@@ -52,7 +57,7 @@ internal sealed record NodeReading
     }
 }
 
-/// <summary>The node's quorum and isolation budget. All numbers are weights.</summary>
+/// <summary>The node's quorum. All numbers are weights.</summary>
 internal sealed record QuorumReading
 {
     public long Total { get; set; }
@@ -60,12 +65,6 @@ internal sealed record QuorumReading
     public long Quorum { get; set; }
 
     public long Reached { get; set; }
-
-    public long Cut { get; set; }
-
-    public long Limit { get; set; }
-
-    public bool LocalIsolation { get; set; }
 
     /// <summary>The name of the active alert, or null if there is none.</summary>
     public string? Alert { get; set; }
@@ -89,6 +88,8 @@ internal sealed record CircuitReport
 
     /// <summary>The member through which it is reached. Null if there is no detour.</summary>
     public string? Via { get; set; }
+
+    public bool OnlyCalls { get; set; }
 
     public string? Evidence { get; set; }
 
@@ -140,6 +141,9 @@ internal sealed record TroubleReading
 
     public string Cause { get; set; } = "";
 
+    /// <summary>The cause in plain words. Null if the node's version does not report it.</summary>
+    public string? Why { get; set; }
+
     public string? Failure { get; set; }
 
     public long FailedProbes { get; set; }
@@ -154,6 +158,8 @@ internal sealed record LatelyReading
     public double? SuccessRate { get; set; }
 
     public double MessagesPerSecond { get; set; }
+
+    public double? OutcomesPerSecond { get; set; }
 
     public long Lost { get; set; }
 

@@ -124,7 +124,7 @@ internal sealed class LinesWatch(TextWriter output, TextWriter error) : IWatchVi
         _last[from] = (head, positions);
         foreach (var circuit in node.Circuits)
         {
-            var position = CircuitText.Position(circuit);
+            var position = CircuitText.LoggedPosition(circuit);
             if (positions.TryGetValue(circuit.Peer, out var was) && was == position)
                 continue;
             positions[circuit.Peer] = position;

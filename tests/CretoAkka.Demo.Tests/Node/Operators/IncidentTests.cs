@@ -62,7 +62,7 @@ public sealed class IncidentTests : IAsyncLifetime
         Circuits.UpdatePeer("b", VirtualNode.AddressOf("b") + "-misspelt");
         _misdirected = 112;
         var losing = await StepAsync(_misdirected, reached: 3, "MessagesLost");
-        Assert.Equal("Closed, lost messages", losing.Cell("b", "state"));
+        Assert.Equal("Messages lost", losing.Cell("b", "state"));
         Circuits.UpdatePeer("b", VirtualNode.AddressOf("b"));
         _network.Pass(TimeSpan.FromMinutes(1));
         await StepAsync(messages: 5, reached: 3, alert: null);
@@ -70,11 +70,22 @@ public sealed class IncidentTests : IAsyncLifetime
         _network.Nodes["c"].Kill();
         await StepAsync(messages: 5, reached: 2, alert: null);
         _receivers[^1].IsPaused = true;
-        await StepAsync(messages: 9, reached: 1, "PeerSuspected");
+        var lost = await StepAsync(messages: 9, reached: 1, "PeerSuspected");
+        const string Reach = "reaches 1 of 3 members, and needs 2";
+        Assert.Equal($"No quorum: a {Reach}; b and c are missing.", lost.Table[0]);
+        Assert.Equal($"This node has no quorum: it {Reach}; b and c are missing.", lost.HealthText);
+        Assert.Matches($"^This node has lost its quorum: it {Reach}. .*: b, c$", Assert.Single(QuorumLines()));
+        Assert.Equal(
+            ("it does not answer", "the connection ended"), (lost.Cell("b", "cause"), lost.Cell("c", "cause")));
+        Assert.Equal(("-", "-"), (lost.Cell("b", "success"), lost.Cell("c", "success")));
         _receivers[^1].IsPaused = false;
         _network.Start("c");
         var healed = await StepAsync(messages: 5, reached: 3, alert: null);
         Assert.Equal("0", healed.Cell("b", "undelivered"));
+        Assert.Equal(("100 %", "100 %"), (healed.Cell("b", "success"), healed.Cell("c", "success")));
+        Assert.StartsWith("This node has its quorum back", QuorumLines().Last(), StringComparison.Ordinal);
+        Assert.InRange(healed.Metric("sent_bytes_total", "b"), _sent, 100 * _sent);
+        Assert.InRange((double)healed.JsonOf("b")["lately"]!["sentBytesPerSecond"]!, 0.1, 1000);
     }
 
     [Fact]
@@ -90,7 +101,7 @@ public sealed class IncidentTests : IAsyncLifetime
         Call(times: 300);
         var limited = await StepAsync(messages: 0, reached: 3, "CallLimitReached");
 
-        Assert.Equal("Closed, 298 over limit", limited.Cell("b", "state"));
+        Assert.Equal("Calls refused: 298", limited.Cell("b", "state"));
         Assert.Contains(limited.Table, line => line.EndsWith("#calllimitreached", StringComparison.Ordinal));
         _network.Pass(TimeSpan.FromMinutes(1));
         await StepAsync(messages: 0, reached: 3, alert: null);
@@ -102,12 +113,16 @@ public sealed class IncidentTests : IAsyncLifetime
         }
     }
 
+    private IEnumerable<string> QuorumLines() => _network.Nodes["a"].Warnings
+        .Where(line => line.StartsWith("This node has", StringComparison.Ordinal));
+
     private static void AssertQuorum(OperatorReading seen, int reached)
     {
         Assert.Equal(
             (reached, reached), ((int)seen.Metric("quorum_weight", "reached"), (int)seen.Json["quorum"]!["reached"]!));
-        Assert.StartsWith(
-            $"{(reached < 2 ? "No quorum at " : "")}a: {reached} of 3", seen.Table[0], StringComparison.Ordinal);
+        var headline = (string)seen.Json["headline"]!;
+        Assert.StartsWith($"a reaches {reached} of 3 members, and needs 2", headline, StringComparison.Ordinal);
+        Assert.Equal((reached < 2 ? "No quorum: " : "") + headline, seen.Table[0]);
         (HealthStatus, string?)[] verdicts =
         [
             (HealthStatus.Unhealthy, "QuorumLost"),

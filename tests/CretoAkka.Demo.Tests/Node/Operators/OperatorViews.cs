@@ -40,7 +40,8 @@ internal sealed class OperatorViews(WebApplication app, CollectorRegistry regist
             Encoding.UTF8.GetString(scrape.ToArray()).Split('\n'),
             JsonNode.Parse(await RunToolAsync(json: true))!,
             (await RunToolAsync(json: false)).Split(Environment.NewLine),
-            health.Status);
+            health.Status,
+            health.Entries.Single().Value.Description!);
     }
 
     public async ValueTask DisposeAsync()
@@ -58,7 +59,8 @@ internal sealed class OperatorViews(WebApplication app, CollectorRegistry regist
     }
 }
 
-internal sealed record OperatorReading(string[] Scrape, JsonNode Json, string[] Table, HealthStatus Health)
+internal sealed record OperatorReading(
+    string[] Scrape, JsonNode Json, string[] Table, HealthStatus Health, string HealthText)
 {
     /// <summary>Sums the series of a metric that have all of these label values.</summary>
     public double Metric(string name, params string[] values) => Scrape

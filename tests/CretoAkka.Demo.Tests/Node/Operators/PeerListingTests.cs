@@ -27,7 +27,7 @@ public sealed class PeerListingTests
                 Trouble = new()
                 {
                     Since = Now.AddMinutes(-27), Cause = "ConsecutiveFailures", Failure = "Timeout", FailedProbes = 9,
-                    Alert = "CircuitOpen",
+                    Alert = "CircuitOpen", Why = "its calls timed out",
                 },
                 Lately = new() { SuccessRate = 0 },
             },
@@ -47,7 +47,7 @@ public sealed class PeerListingTests
             """)!;
 
         Assert.StartsWith(
-            "node-3  Closed, via node-2",
+            "node-3  Detour via node-2",
             PeerListing.Of(PeerView.Of([node]), 1, 80).Line(1),
             StringComparison.Ordinal);
     }
@@ -80,15 +80,25 @@ public sealed class PeerListingTests
         var table = PeerListing.Of(PeerView.Of([Node]), nodes: 1, width);
 
         Assert.All(Enumerable.Range(0, 5), row => Assert.InRange(table.Line(row).Length, 1, width));
-        Assert.Equal("peer     state     since, UTC", table.Line(0)[..29]);
-        Assert.Equal("node-3   Open      1 Jan 19:30", table.Line(1)[..30]);
-        Assert.Equal("node-4   HalfOpen  04:03", table.Line(2)[..24]);
+        Assert.Equal("peer     state      cause", table.Line(0)[..25]);
+        Assert.Equal("node-4   Half-open  its calls timed out", table.Line(2)[..39]);
+        Assert.Equal(width > 40, table.Line(1).Contains("1 Jan 19:30", StringComparison.Ordinal));
     }
 
     [Fact]
     public void A_row_of_80_columns_shows_the_time_the_undelivered_and_lost_messages_and_the_cause() => Assert.Equal(
-        "node-4   HalfOpen  04:03        0            -     ConsecutiveFailures (Timeout)",
+        "node-4   Half-open  its calls timed out  04:03        0            -     0 %",
         PeerListing.Of(PeerView.Of([Node]), nodes: 1, width: 80).Line(2));
+
+    [Fact]
+    public void An_older_node_gets_a_headline_and_shows_the_name_of_its_cause()
+    {
+        var peer = Open("node-4") with { Trouble = new() { Cause = "ConnectionLost", Failure = "Disconnected" } };
+        var node = Node with { Running = true, Quorum = new() { Reached = 1, Total = 3, Quorum = 2 } };
+
+        Assert.Equal("No quorum: node-1 reaches 1 of 3 members, and needs 2.", CircuitText.Head(node));
+        Assert.Equal("ConnectionLost (Disconnected)", CircuitText.Cause(peer));
+    }
 
     [Fact]
     public void A_silent_peer_says_for_how_long()

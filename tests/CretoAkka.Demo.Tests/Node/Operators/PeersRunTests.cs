@@ -28,15 +28,25 @@ public sealed class PeersRunTests
         Assert.Equal(0, await RunAsync(host));
 
         var lines = Lines(_output);
-        Assert.Equal("node-1: 2 peers", lines[0]);
-        Assert.StartsWith(
-            "peer    state   since, UTC  undelivered  lost  probes failed  success",
-            lines[1],
-            StringComparison.Ordinal);
-        Assert.Matches("^node-2  Open    [0-9]{2}:[0-9]{2} .*ConsecutiveFailures \\(Reported\\)", lines[2]);
+        Assert.Equal("node-1 reaches 1 of 2 peers; node-2 is missing.", lines[0]);
+        Assert.Matches("^peer    state   cause +since, UTC  calls/s  success", lines[1]);
+        Assert.Matches("^node-2  Open    the application reported failures  [0-9]{2}:[0-9]{2} ", lines[2]);
         Assert.StartsWith("node-3  Closed  ", lines[3], StringComparison.Ordinal);
-        Assert.EndsWith("  1", lines[2], StringComparison.Ordinal); // trips
         Assert.Equal($"what to do: {host.Url}circuits/runbook.html#circuitopen", lines[4]);
+    }
+
+    [Fact]
+    public async Task A_table_for_a_pipe_fits_120_columns_unless_all_columns_are_asked_for()
+    {
+        await using var host = await DashboardHost.StartAsync();
+        host.Circuits.AddPeer("node-2", "akka.tcp://node-2@127.0.0.1:1/user/replica");
+        host.Circuits.ForceOpen("node-2");
+
+        await RunAsync(host);
+        Assert.All(Lines(_output), line => Assert.InRange(line.Length, 1, 120));
+
+        await RunAsync(host, "--wide");
+        Assert.Single(Lines(_output), line => line.EndsWith("  trips", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -70,7 +80,7 @@ public sealed class PeersRunTests
         var lines = Lines(_output);
         Assert.InRange(lines.Length, 20, 23);
         Assert.All(lines, line => Assert.InRange(line.Length, 1, 80));
-        Assert.Matches(@"^node-27  Open .*ConsecutiveFailures \(Unacknowledged\)", lines[2]);
+        Assert.Matches("^node-27  Open +it does not answer", lines[2]);
         Assert.Equal("21 more, 0 of them in trouble; to see all, pipe this into a pager", lines[^2]);
     }
 
@@ -89,8 +99,8 @@ public sealed class PeersRunTests
         Assert.Equal(0, await RunAsync(host, other.Url.ToString()));
 
         var lines = Lines(_output);
-        Assert.Equal(["node-1: 2 peers", "node-4: 2 peers"], lines[..2]);
-        Assert.Matches("^node-3  Open \\(ForcedOpen\\)  [0-9:]+ +node-4 ", lines[3]);
+        Assert.Equal(["node-1 reaches 2 of 2 peers.", "node-4 reaches 1 of 2 peers; node-3 is missing."], lines[..2]);
+        Assert.Matches("^node-3  Forced open  an operator opened its circuit  [0-9:]+ +node-4 ", lines[3]);
         Assert.Matches("^node-2  Closed  +", lines[4]);
     }
 
@@ -118,7 +128,7 @@ public sealed class PeersRunTests
 
         Assert.Equal(1, await RunAsync(host, gone.Url.ToString()));
 
-        Assert.Equal("node-1: 0 peers", Lines(_output)[0]);
+        Assert.Equal("node-1 has no peers yet.", Lines(_output)[0]);
         Assert.Contains("does not answer", Assert.Single(Lines(_error)), StringComparison.Ordinal);
     }
 
@@ -165,7 +175,7 @@ public sealed class PeersRunTests
         bulk.AddPeer("node-3");
 
         Assert.Equal(0, await RunAsync(host, "--instance", "bulk"));
-        Assert.Equal("node-1, bulk: 1 peer", Lines(_output)[0]);
+        Assert.Equal("[bulk] node-1 reaches 1 of 1 peer.", Lines(_output)[0]);
         Assert.Equal(0, await ActAsync(host, "--instance", "bulk", "--force-open", "node-3"));
         Assert.Equal(CircuitMode.ForcedOpen, bulk.GetStats("node-3").Mode);
 

@@ -9,7 +9,7 @@ namespace CretoAkka.Node.Tests.Operators;
 [Trait("Category", "Long")]
 public sealed class WatchRunTests
 {
-    private static readonly string[] Forced = ["Open (ForcedOpen)"];
+    private static readonly string[] Forced = ["Forced open"];
 
     private readonly KeptText _output = new();
     private readonly KeptText _error = new();
@@ -139,7 +139,7 @@ public sealed class WatchRunTests
         var run = new WatchRun(
             [.. new[] { one, other, gone }.Select(host => NodeUrl.TryParse(host.Url.ToString())!)],
             new TableWatch(Terminal(width: 80, height: 24))).RunAsync(interruption.Token);
-        await Await.ThatAsync(() => Screen.Contains("node-3: 1 peer", StringComparison.Ordinal), "both answer");
+        await Await.ThatAsync(() => Screen.Contains("node-3 reaches", StringComparison.Ordinal), "both answer");
 
         other.Circuits.ForceOpen("node-2");
         await Await.ThatAsync(
