@@ -48,11 +48,15 @@ function shareOf(each) {
 
 function row(line, nodes) {
   const observers = line.observers?.length > 1 && `seen by ${seenBy(line.observers, nodes)}`;
-  const facts = [whyOf(line), line.observers && lengthOf(line), observers, line.from && `from ${line.from}`];
+  const length = line.observers && lengthOf(line);
+  // The line of an outage has the cause of its beginning, which must not read as the cause of its end.
+  const isOver = line.ended < Infinity;
+  const story = isOver ? [length, `cause: ${whyOf(line)}`] : [whyOf(line), length];
+  const facts = [...story, observers, line.from && `from ${line.from}`];
   return el("li", {},
     el("time", { datetime: line.time }, clock(line.time)),
     el("span", { class: "path" }, pathOf(line)),
-    el("span", { class: `word tone-${toneOf(line)}` }, wordOf(line)),
+    el("span", { class: `word tone-${isOver ? "closed" : toneOf(line)}` }, isOver ? "Outage over" : wordOf(line)),
     el("span", { class: "cause" }, facts.filter(Boolean).join(" · ")));
 }
 

@@ -225,7 +225,7 @@ public sealed class TroublePageTests(Chromium chromium)
         await Expect(lines).ToContainTextAsync(["12 probes failed"]);
         await Expect(lines).ToContainTextAsync(["its calls timed out"]);
         host.Circuits.Reset("node-2");
-        await Expect(lines).ToContainTextAsync(["Closedits calls timed out · after "]);
+        await Expect(lines).ToContainTextAsync(["Outage overafter "]);
         await Expect(lines).ToHaveCountAsync(1);
         await Expect(page.Page.Locator("#trouble")).ToBeHiddenAsync();
         Assert.Empty(page.Errors);
