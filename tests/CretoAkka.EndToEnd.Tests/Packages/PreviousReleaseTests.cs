@@ -51,7 +51,8 @@ public sealed class PreviousReleaseTests(PackageFeed feed)
     [Trait("Category", "Release")]
     public async Task A_raft_whose_other_follower_runs_1_1_0_elects_by_its_timer_and_logs_no_error()
     {
-        var sources = WorkingCopy.FilesIn("src/samples/ActorRaft", ".cs").ToArray();
+        // The sample of 1.7.0 is the last one that uses no name which 1.1.0 lacks.
+        var sources = Directory.GetFiles(Path.Combine(await ExtractAsync("0e3418c2"), "src/samples/ActorRaft"), "*.cs");
         var (before, today) = await BuildBothAsync("4a1982ae", ["CretoAkka"], sources);
         var ports = string.Join(',', Enumerable.Range(0, 3).Select(_ => NodeFiles.FreePort()));
         ChildProcess Start(string program, string name) =>
