@@ -97,7 +97,7 @@ internal sealed class SendWindow<TItem>(int span)
 /// lives only for the call that handles the acknowledgement.
 /// </summary>
 internal struct Settlement<TItem>(
-    SessionPolicy policy, SendWindow<TItem> window, MarkerLog markers, Acknowledgement acknowledgement)
+    SessionPolicy policy, SendWindow<TItem> window, PendingMarkers markers, Acknowledgement acknowledgement)
 {
     private readonly bool _cutShort = acknowledgement.MayBeCutShort(policy);
     private RangeCursor _missing = new(acknowledgement.Missing);

@@ -104,10 +104,10 @@ public sealed class SessionSender<TItem>
     public long Highest => _window.Last;
 
     /// <summary>The number of markers that are not acknowledged and whose deadline has not passed.</summary>
-    public int Markers => Schedule.Log.Waiting;
+    public int Markers => Schedule.Pending.Waiting;
 
     /// <summary>The earliest deadline of a marker, or null if no marker is waiting.</summary>
-    public TimeSpan? NextDeadline => Schedule.Log.NextDeadline;
+    public TimeSpan? NextDeadline => Schedule.Pending.NextDeadline;
 
     /// <summary>
     /// Returns whether a message may be sent now. A message that is larger than the window may be sent when nothing
@@ -135,7 +135,7 @@ public sealed class SessionSender<TItem>
             throw new InvalidOperationException("the session's window is full");
         if (counts)
             Schedule.CountSend();
-        return _window.Add(item, bytes, counts, Schedule.Log.Last + 1);
+        return _window.Add(item, bytes, counts, Schedule.Pending.Last + 1);
     }
 
     /// <summary>
@@ -160,7 +160,7 @@ public sealed class SessionSender<TItem>
 
     /// <summary>Returns the markers whose deadline has passed. Each marker is returned only once.</summary>
     /// <param name="now">The current monotonic time.</param>
-    public IReadOnlyList<ExpiredMarker> Expire(TimeSpan now) => Schedule.Log.Expire(now);
+    public IReadOnlyList<ExpiredMarker> Expire(TimeSpan now) => Schedule.Pending.Expire(now);
 
     /// <summary>
     /// Cancels all markers, so that they count as neither success nor failure. Call this method after this process was
@@ -168,7 +168,7 @@ public sealed class SessionSender<TItem>
     /// messages.
     /// </summary>
     /// <returns>The markers whose deadline had not passed.</returns>
-    public IReadOnlyList<long> VoidMarkers() => Schedule.Log.Void();
+    public IReadOnlyList<long> VoidMarkers() => Schedule.Pending.Void();
 
     /// <summary>Applies an acknowledgement.</summary>
     /// <param name="acknowledgement">The acknowledgement. It is untrusted, so its content is validated.</param>
@@ -176,13 +176,13 @@ public sealed class SessionSender<TItem>
     /// <returns>What the acknowledgement changed.</returns>
     public AckResult<TItem> Take(in Acknowledgement acknowledgement, TimeSpan now)
     {
-        var expired = Schedule.Log.Expire(now);
+        var expired = Schedule.Pending.Expire(now);
         var verdict = Validate(acknowledgement);
         if (verdict != AckVerdict.Accepted)
             return new AckResult<TItem>(verdict, [], [], [], [], expired);
 
         Incarnation = acknowledgement.Incarnation;
-        var settling = new Settlement<TItem>(_policy, _window, Schedule.Log, acknowledgement);
+        var settling = new Settlement<TItem>(_policy, _window, Schedule.Pending, acknowledgement);
         var outstanding = _window.Bytes;
         settling.Run();
         var result = settling.Result(now, expired);
@@ -205,7 +205,7 @@ public sealed class SessionSender<TItem>
         ref var slot = ref _window[number];
         slot.IsLost = false;
         slot.Retries++;
-        slot.JudgedBy = Schedule.Log.Last + 1;
+        slot.JudgedBy = Schedule.Pending.Last + 1;
         if (slot.Counts)
             Schedule.CountSend();
         return true;
@@ -241,7 +241,7 @@ public sealed class SessionSender<TItem>
             return AckVerdict.WrongNonce;
         if (Incarnation is { } known && acknowledgement.Incarnation != known)
             return AckVerdict.OtherIncarnation;
-        if (acknowledgement.Highest > _window.Last || acknowledgement.Marker > Schedule.Log.Last)
+        if (acknowledgement.Highest > _window.Last || acknowledgement.Marker > Schedule.Pending.Last)
             return AckVerdict.BeyondSent;
         return acknowledgement.IsWellFormed(_policy) ? AckVerdict.Accepted : AckVerdict.Malformed;
     }

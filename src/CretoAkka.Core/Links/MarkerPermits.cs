@@ -60,7 +60,7 @@ internal sealed class MarkerPermits<TPermit>(LinkCircuit<TPermit> circuit)
     public void Add(long marker, TPermit permit, TimeSpan now)
     {
         _permits[marker] = permit;
-        if (_permits.Remove(marker - MarkerLog.MaxWaiting, out var forgotten))
+        if (_permits.Remove(marker - PendingMarkers.MaxWaiting, out var forgotten))
             Gate.Ignore(forgotten, now);
     }
 

@@ -72,7 +72,7 @@ internal sealed class OpenCircuitSender<TItem>(LinkCircuit circuit, IPeerWay<TIt
             || ((circuit.Mode == CircuitMode.ForcedOpen || circuit.SendsFreely)
                 && (session.HasUnacknowledged || session.Mailbox == MailboxState.Full));
         return !isNeeded ? null
-            : session.Markers.Log.Waiting == 0 ? TimeSpan.Zero
+            : session.Markers.Pending.Waiting == 0 ? TimeSpan.Zero
             : circuit.SendsFreely ? _markedAt + circuit.Policy.ProbeInterval
             : null;
     }

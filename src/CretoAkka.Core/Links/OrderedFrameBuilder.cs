@@ -87,7 +87,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     public override LinkProgress Progress => new(
         _arrivedMarker + _streams[0].Received + _streams[1].Received + _streams[2].Received,
         _losses,
-        Markers.Log.Last,
+        Markers.Pending.Last,
         Math.Max(_arrivedMarker, _lastMarkerElsewhere),
         _roundTrip.Value);
 
@@ -115,7 +115,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     {
         OnTrip(now);
         _roundTrip = new();
-        _lastMarkerElsewhere = Markers.Log.Last;
+        _lastMarkerElsewhere = Markers.Pending.Last;
         foreach (var stream in _streams)
             stream.RewindIfMissing(long.MaxValue);
     }
@@ -218,8 +218,8 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     {
         if (Validate(acknowledgement) is not AckVerdict.Accepted and var verdict)
             return new(verdict, [], false);
-        var hasNewMarker = acknowledgement.Marker > Markers.Log.LastAnswered;
-        if (acknowledgement.Marker >= Markers.Log.LastAnswered)
+        var hasNewMarker = acknowledgement.Marker > Markers.Pending.LastAnswered;
+        if (acknowledgement.Marker >= Markers.Pending.LastAnswered)
             _picker.Mailbox = acknowledgement.Mailbox;
         var markers = hasNewMarker ? SettleMarkers(acknowledgement, now) : [];
         var (hasProgress, hasConfirmed, unconfirmed) = (false, false, _unconfirmed);
@@ -345,7 +345,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
             if (!TryPrepareNext(stream, room, mayBeChunk: _messages.Count == 0, now))
                 break;
             var segment = stream.Next;
-            _messages.Add(new(stream.Send(Markers.Log.Last + 1), segment.Message.Item));
+            _messages.Add(new(stream.Send(Markers.Pending.Last + 1), segment.Message.Item));
             bytes += segment.Bytes;
             chunk = segment.IsChunk ? new(segment.Offset, segment.Bytes, segment.Message.Bytes) : null;
         }
@@ -446,7 +446,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         if (acknowledgement.Incarnation != Incarnation)
             return AckVerdict.OtherIncarnation;
         if (acknowledgement.Highest != 0
-            || Math.Max(acknowledgement.Marker, acknowledgement.WaitingMarker) > Markers.Log.Last)
+            || Math.Max(acknowledgement.Marker, acknowledgement.WaitingMarker) > Markers.Pending.Last)
             return AckVerdict.BeyondSent;
         var before = MessageClass.Critical - 1;
         foreach (var report in acknowledgement.Streams)
@@ -464,11 +464,11 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
 
     private IReadOnlyList<SettledMarker> SettleMarkers(in Acknowledgement acknowledgement, TimeSpan now)
     {
-        Markers.Log.CountArrived(acknowledgement.Marker, Math.Max(0, acknowledgement.Arrived - _arrived));
+        Markers.Pending.CountArrived(acknowledgement.Marker, Math.Max(0, acknowledgement.Arrived - _arrived));
         _arrived = acknowledgement.Arrived;
         var delay = Policy.DelaysAcks ? Times.Min(acknowledgement.Delay, SessionPolicy.MaxAckDelay) : TimeSpan.Zero;
-        var pause = Markers.Log.OldestLatency(now - delay);
-        var markers = Markers.Log.Settle(acknowledgement.Marker, now, Policy, judged: null, delay);
+        var pause = Markers.Pending.OldestLatency(now - delay);
+        var markers = Markers.Pending.Settle(acknowledgement.Marker, now, Policy, judged: null, delay);
         if (markers is [.., var latest])
             _roundTrip.OnSettled(latest, now);
         // The reported delay is that of the latest marker. The answer to the oldest may have waited for longer.
@@ -552,10 +552,10 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
     // detection of a peer that hangs.
     private void PostponeMarkers(TimeSpan maxWait, TimeSpan now)
     {
-        if (Markers.Log.Waiting == 0)
+        if (Markers.Pending.Waiting == 0)
             return;
         var timeout = Outbox.Circuit.Timeout;
         var wait = Times.Max(timeout - Times.Min(_roundTrip.Value, timeout / 2), Outbox.Circuit.Target.MinTimeout);
-        Markers.Log.Postpone(now + Times.Min(wait, timeout), maxWait);
+        Markers.Pending.Postpone(now + Times.Min(wait, timeout), maxWait);
     }
 }

@@ -118,7 +118,7 @@ public sealed class OutboundLink<TItem, TPermit>
     /// </summary>
     internal bool NeedsProbeMessage => _circuit.NeedsProbeMessage && !IsTargetStuck && _outbox.Queue.Count == 0;
 
-    private TimeSpan? NextDeadline => Times.Earliest(_pings.NextDeadline, _session?.Markers.Log.NextDeadline);
+    private TimeSpan? NextDeadline => Times.Earliest(_pings.NextDeadline, _session?.Markers.Pending.NextDeadline);
 
     // The session if markers may be sent, otherwise null. Markers may be sent while the circuit is closed, and while it
     // is half-open once the first ping has been answered.
@@ -240,7 +240,7 @@ public sealed class OutboundLink<TItem, TPermit>
             return;
         _pings.Excuse(now);
         _markers.Excuse(now);
-        _session?.Markers.Log.Void();
+        _session?.Markers.Pending.Void();
     }
 
     /// <summary>Applies an acknowledgement. Call it only while <see cref="IsEstablished"/> is true.</summary>
@@ -259,7 +259,7 @@ public sealed class OutboundLink<TItem, TPermit>
     {
         ExpireMarkers(now);
         var wasStuck = IsTargetStuck;
-        var answersMarker = acknowledgement.Marker > _session!.Markers.Log.LastAnswered;
+        var answersMarker = acknowledgement.Marker > _session!.Markers.Pending.LastAnswered;
         var (verdict, markers, hasDelivered, hasConfirmed) = _session.OnAck(acknowledgement, now);
         if (wasStuck && !IsTargetStuck)
             _pings.PingAt(now);
@@ -482,7 +482,7 @@ public sealed class OutboundLink<TItem, TPermit>
         if (!_hasVoidedForPath)
         {
             VoidProbes(now);
-            _session?.Markers.Log.Void();
+            _session?.Markers.Pending.Void();
         }
         _hasVoidedForPath = true;
         _session?.OnNewPath(now);
@@ -668,7 +668,7 @@ public sealed class OutboundLink<TItem, TPermit>
     private void ExpireMarkers(TimeSpan now)
     {
         if (_session is not null)
-            _markers.Fail(_session.Markers.Log.Expire(now), now);
+            _markers.Fail(_session.Markers.Pending.Expire(now), now);
     }
 
     private void VoidProbes(TimeSpan now)

@@ -16,7 +16,7 @@ internal sealed class MarkerSchedule
     private long _measuredFrom;
 
     /// <summary>The markers that are not acknowledged yet.</summary>
-    public MarkerLog Log { get; } = new();
+    public PendingMarkers Pending { get; } = new();
 
     /// <summary>Counts messages toward the loss rate of the next marker.</summary>
     public void CountSend(int messages = 1) => _sendsSinceMarker += messages;
@@ -28,7 +28,7 @@ internal sealed class MarkerSchedule
     /// Restarts the faster marker rate of a new session, see <see cref="SessionPolicy.FirstMarkers"/>. Call this method
     /// when the peer has recovered, because the adaptive timeout then needs new samples.
     /// </summary>
-    public void RestartMeasurement() => _measuredFrom = Log.Last;
+    public void RestartMeasurement() => _measuredFrom = Pending.Last;
 
     /// <summary>
     /// Returns when the next marker must be sent. Returns zero for the first marker, which is due at once.
@@ -38,14 +38,15 @@ internal sealed class MarkerSchedule
     /// <param name="hasOutstanding">Whether any message is unacknowledged.</param>
     public TimeSpan DueAt(SessionPolicy policy, TimeSpan timeout, bool hasOutstanding)
     {
-        if (Log.Last == 0)
+        if (Pending.Last == 0)
             return TimeSpan.Zero;
-        if (Log.Last - _measuredFrom < policy.FirstMarkers)
+        if (Pending.Last - _measuredFrom < policy.FirstMarkers)
             return _scheduledFrom + policy.MarkerInterval(Times.Min(timeout, policy.MinTimeout));
 
         // An expired marker also makes the session count as busy, so an idle peer that falls silent is checked as often
         // as a busy peer. From wire version 5 on, no marker follows messages that are already acknowledged.
-        var isBusy = hasOutstanding || Log.Last > Log.LastAnswered || (_sendsSinceMarker > 0 && !policy.DelaysAcks);
+        var isBusy = hasOutstanding || Pending.Last > Pending.LastAnswered
+            || (_sendsSinceMarker > 0 && !policy.DelaysAcks);
         return _scheduledFrom + (isBusy ? policy.MarkerInterval(timeout) : policy.KeepAlive);
     }
 
@@ -63,9 +64,9 @@ internal sealed class MarkerSchedule
         var due = DueAt(policy, timeout, hasOutstanding);
         var intoInterval = now - due + policy.MarkerLead;
         var isOffSchedule =
-            intoInterval < TimeSpan.Zero || intoInterval >= policy.MarkerInterval(timeout) || Log.Last == 0;
+            intoInterval < TimeSpan.Zero || intoInterval >= policy.MarkerInterval(timeout) || Pending.Last == 0;
         _scheduledFrom = isOffSchedule ? now : due;
-        var number = Log.Add(now, now + timeout + ackDelay, _sendsSinceMarker, through, ackDelay > TimeSpan.Zero);
+        var number = Pending.Add(now, now + timeout + ackDelay, _sendsSinceMarker, through, ackDelay > TimeSpan.Zero);
         _sendsSinceMarker = 0;
         return number;
     }

@@ -19,10 +19,10 @@ internal sealed record RelayedMessage(string Author, ulong Id, string Addressee,
 /// thread-safe.
 /// </summary>
 /// <remarks>
-/// Each relaying peer has its own log. With a shared log, a malicious peer could evict the entries of other peers by
+/// Each relaying peer has its own set. With a shared set, a malicious peer could evict the entries of other peers by
 /// inventing messages.
 /// </remarks>
-internal sealed class RelayLog
+internal sealed class SeenRelays
 {
     /// <summary>The number of messages to remember.</summary>
     public const int Capacity = 1024;

@@ -216,14 +216,14 @@ public sealed class RelayTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void The_relay_log_remembers_a_limited_number_of_messages()
+    public void A_node_remembers_a_limited_number_of_relayed_messages()
     {
-        var log = new RelayLog();
+        var seen = new SeenRelays();
         var message = new RelayedMessage("a", 0, "b", default);
-        for (var i = 0; i <= RelayLog.Capacity; i++)
-            Assert.True(log.IsNew(message with { Id = (ulong)i }));
-        Assert.False(log.IsNew(message with { Id = 1 }));
-        Assert.True(log.IsNew(message with { Id = 0 }));
+        for (var i = 0; i <= SeenRelays.Capacity; i++)
+            Assert.True(seen.IsNew(message with { Id = (ulong)i }));
+        Assert.False(seen.IsNew(message with { Id = 1 }));
+        Assert.True(seen.IsNew(message with { Id = 0 }));
     }
 
     private (VirtualNode A, VirtualNode B, VirtualNode C) Mesh()

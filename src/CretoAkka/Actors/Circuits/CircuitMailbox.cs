@@ -97,7 +97,7 @@ internal sealed class CircuitMailbox(ITimeProvider time, Action<int>? reportUnse
     {
         var message = TimerMessages.Unwrap(wrapped);
         isChange = message is IGateNotice or ActorAttached or ConnectionChanged or AddressChanged { HasSession: true }
-            || Subscriptions.Concern(message); // A subscription must keep its place among the transitions.
+            || Subscriptions.IsRequest(message); // A subscription must keep its place among the transitions.
         return isChange || message switch
         {
             ShutdownFlush.Begin or AddressChanged or SuccessorWaits => false, // These must stay behind earlier sends.

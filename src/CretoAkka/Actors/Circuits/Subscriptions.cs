@@ -18,13 +18,13 @@ namespace CretoAkka.Circuits;
 internal readonly struct Subscriptions(ICircuitView view, PayloadCodec codec, IActorContext context)
 {
     /// <summary>Returns whether a message is one of Akka's four that subscribe to an FSM or unsubscribe.</summary>
-    public static bool Concern(object message) =>
+    public static bool IsRequest(object message) =>
         message is SubscribeTransitionCallBack or UnsubscribeTransitionCallBack or Listen or Deafen;
 
     /// <summary>Subscribes or unsubscribes an actor. Returns false for any other message.</summary>
     public bool TryHandle(object message, CircuitState state)
     {
-        if (!Concern(message))
+        if (!IsRequest(message))
             return false;
         if (((message as UnsubscribeTransitionCallBack)?.ActorRef ?? (message as Deafen)?.Listener) is { } former)
             Remove(former);

@@ -11,7 +11,7 @@ namespace CretoAkka.Channels;
 /// can read them. Also publishes <see cref="PeerBusy"/>. Used only by the actor of the peer's circuit.
 /// </summary>
 internal sealed class MessageStatsPublisher(
-    Peer peer, NodeContext node, OutboundQueue<Outgoing> queue, AnomalyLog anomalies)
+    Peer peer, NodeContext node, OutboundQueue<Outgoing> queue, AnomalyCounts anomalies)
 {
     private bool _wasBusy;
 

@@ -51,7 +51,7 @@ internal sealed class PeerChannel
     private readonly CircuitGate _gate;
     private readonly NodeContext _node;
     private readonly IActorRef _latency;
-    private readonly AnomalyLog _anomalies = new();
+    private readonly AnomalyCounts _anomalies = new();
     private IChannelOwner _owner;
     private SessionPolicy _policy;
     private WakeUp? _timer;

@@ -12,7 +12,7 @@ namespace CretoAkka.Sessions.Inbound;
 /// messages that fail verification. Use this class only under the lock of the <see cref="PeerSessions"/>.
 /// </summary>
 internal sealed class InboundAuthenticator(
-    Peer peer, NodeContext node, PeerSessions sessions, AnomalyLog anomalies)
+    Peer peer, NodeContext node, PeerSessions sessions, AnomalyCounts anomalies)
 {
     // A denial is the signed UnknownSession answer. Signing is expensive, and anybody can trigger a denial by sending a
     // frame, so denials are rate-limited.

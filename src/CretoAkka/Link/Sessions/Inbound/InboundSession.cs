@@ -18,7 +18,7 @@ namespace CretoAkka.Sessions.Inbound;
 /// circuit's actor.
 /// </summary>
 internal sealed class InboundSession(
-    Peer peer, NodeContext node, SessionPolicy policy, TargetDispatcher dispatcher, AnomalyLog anomalies)
+    Peer peer, NodeContext node, SessionPolicy policy, TargetDispatcher dispatcher, AnomalyCounts anomalies)
 {
     // A timer that is later than this shows that the process was paused.
     private static readonly TimeSpan MaxTimerDelay = TimeSpan.FromSeconds(1);

@@ -12,12 +12,12 @@ namespace CretoAkka.Sessions.Inbound;
 /// only by the actor of the peer's circuit.
 /// </summary>
 internal sealed class TargetDispatcher(
-    ICircuitView view, NodeContext node, TargetFinder targets, AnomalyLog anomalies)
+    ICircuitView view, NodeContext node, TargetFinder targets, AnomalyCounts anomalies)
 {
     // A sentinel that Read returns for a message that is already handled and must not be delivered.
     private static readonly object Done = new();
 
-    private readonly RelayLog _relayLog = new();
+    private readonly SeenRelays _seenRelays = new();
     private readonly InboundSenders _inbound = new(
         view, node.Codec, node.MessageLog, node.Peers.SiblingsOf,
         isProven: node.Authentication.Authenticator is not null);
@@ -118,7 +118,7 @@ internal sealed class TargetDispatcher(
             view.Peer.Actor.Tell(new ChannelProtocol.RelayRequested(relayed), ActorRefs.NoSender);
             return Done;
         }
-        if (!_relayLog.IsNew(relayed))
+        if (!_seenRelays.IsNew(relayed))
             return Done;
         return node.Codec.Read(relayed.Payload, out refusal) is { } message and not RelayedMessage ? message : null;
     }

@@ -30,7 +30,7 @@ internal sealed class OutboundSession : IChannelSender
     private readonly NodeContext _node;
     private readonly OutboundQueue<Outgoing> _queue;
     private readonly FrameWriter _writer;
-    private readonly AnomalyLog _anomalies;
+    private readonly AnomalyCounts _anomalies;
     private readonly OutboundLink<Outgoing, Admission> _link;
     private readonly ConnectionWatch _watch;
     private readonly NameCheck _names;
@@ -49,7 +49,7 @@ internal sealed class OutboundSession : IChannelSender
         DrainPace pace,
         ProbeReporter probes,
         DropReporter drops,
-        AnomalyLog anomalies,
+        AnomalyCounts anomalies,
         Func<InboundSession?> inbound)
     {
         _gate = gate;

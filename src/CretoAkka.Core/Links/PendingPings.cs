@@ -6,7 +6,7 @@ namespace CretoAkka.Core.Links;
 /// Tracks the unanswered pings. The latest timed-out pings are kept too, because a late answer still opens a session
 /// and gives a latency sample.
 /// </summary>
-internal sealed class PingLog<TPermit>
+internal sealed class PendingPings<TPermit>
 {
     private const int MaxKept = 32;
 

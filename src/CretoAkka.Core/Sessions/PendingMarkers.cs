@@ -2,10 +2,10 @@ namespace CretoAkka.Core.Sessions;
 
 /// <summary>The unacknowledged markers, oldest first, including markers whose deadline has passed.</summary>
 /// <remarks>
-/// The marker numbers in the log have no gaps, because acknowledging a marker also acknowledges all earlier markers.
+/// The marker numbers have no gaps, because acknowledging a marker also acknowledges all earlier markers.
 /// Not thread-safe.
 /// </remarks>
-internal sealed class MarkerLog
+internal sealed class PendingMarkers
 {
     /// <summary>
     /// The oldest marker is forgotten when this many wait. They pile up during a long backlog, or if a peer confirms
@@ -13,7 +13,7 @@ internal sealed class MarkerLog
     /// </summary>
     public const int MaxWaiting = 8192;
 
-    // Expired markers are kept to measure the latency of late acknowledgements. They are discarded once the log has
+    // Expired markers are kept to measure the latency of late acknowledgements. They are discarded once the list has
     // this many entries.
     private const int MaxEntries = 64;
 

@@ -6,7 +6,7 @@ namespace CretoAkka.Sessions;
 /// Counts the unexpected messages from one peer, for both the inbound and the outbound session. Used only by the actor
 /// of the peer's circuit.
 /// </summary>
-internal sealed class AnomalyLog
+internal sealed class AnomalyCounts
 {
     /// <summary>The number of unexpected messages of each kind.</summary>
     public Counts<SessionAnomaly> Counts { get; private set; }
