@@ -63,18 +63,28 @@ internal sealed class ConfigCommands : IConfigCommands
         }
         var settings = configuration.ToSettings();
         var config = configuration.ToConfig();
-        if (settings.Node.Length == 0 && WarningWithoutNodeName(file, settings, config.HasPath("demo")) is { } warning)
+        var isForAllNodes = IsForCreateNode(settings, config);
+        if (settings.Node.Length == 0 && !isForAllNodes
+            && WarningWithoutNodeName(file, settings, config.HasPath("demo")) is { } warning)
             error.WriteLine($"warning: {warning}");
         if (configuration.Effective().SequenceEqual(CretoConfiguration.Reference.Effective())
             && !DemoSections.Any(config.HasPath))
             error.WriteLine($"warning: {file} has no section creto with a setting, so the circuits use defaults.");
         var named = config.GetConfig("creto.instances")?.AsEnumerable().Select(instance => instance.Key) ?? [];
         var peers = named.Select(configuration.ToSettings).Append(settings).SelectMany(each => each.Peers.Values);
-        if (peers.Any(IsRemote) && IsLocal(config.GetString("akka.actor.provider", "local")))
+        if (!isForAllNodes && peers.Any(IsRemote) && IsLocal(config.GetString("akka.actor.provider", "local")))
             error.WriteLine(
                 $"warning: {file} has peers with remote addresses, but no remote provider. Set akka.actor.provider = "
                 + "remote, unless your host calls WithRemoting.");
     }
+
+    // Such a file lists the address of every node, and CreateNode adds the name, the port and the provider.
+    private static bool IsForCreateNode(CretoSettings settings, Akka.Configuration.Config config) =>
+        settings.Node.Length == 0
+        && !config.HasPath("demo")
+        && !config.HasPath("akka.remote.dot-netty.tcp.port")
+        && settings.Peers.Values.Count(IsRemote) > 1
+        && settings.Quorum.Members.Keys.All(member => IsRemote(settings.For(member)));
 
     private static string? WarningWithoutNodeName(FileInfo file, CretoSettings settings, bool isForDemo)
     {

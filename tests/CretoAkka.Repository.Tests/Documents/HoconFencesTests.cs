@@ -1,9 +1,16 @@
 using CretoAkka.Configuration;
+using CretoAkka.Node.Commands;
 
 namespace CretoAkka.Repository.Tests.Documents;
 
 public sealed class HoconFencesTests
 {
+    // An example that has addresses and one of these is a whole file. So is one whose first line names a file.
+    private static readonly string[] WholeFileKeys = ["creto.node", "members", "hostname"];
+
+    // An excerpt leaves these things to the rest of its file.
+    private static readonly string[] WarningsOfExcerpts = ["no section creto", "no creto.node", "no remote provider"];
+
     public static TheoryData<Fence> Fences => [.. Pages.FencesIn("hocon")];
 
     [Theory]
@@ -17,5 +24,23 @@ public sealed class HoconFencesTests
 
         Assert.Empty(configuration.Check().Select(problem => problem.Sentence));
         Assert.NotNull(configuration.ToConfig());
+    }
+
+    [Theory]
+    [MemberData(nameof(Fences))]
+    public void No_file_of_the_manual_gets_a_warning_from_config_check(Fence fence)
+    {
+        ArgumentNullException.ThrowIfNull(fence);
+        var file = new FileInfo(Path.Combine(Path.GetTempPath(), $"{Guid.NewGuid():N}.conf"));
+        File.WriteAllText(file.FullName, fence.Text);
+        using var warnings = new StringWriter();
+
+        new ConfigCommands().Check(file, TextWriter.Null, warnings);
+
+        file.Delete();
+        var isWholeFile = fence.Text.StartsWith("# ", StringComparison.Ordinal)
+            || (fence.Text.Contains("address =", StringComparison.Ordinal) && WholeFileKeys.Any(fence.Text.Contains));
+        Expect.None(warnings.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .Where(warning => isWholeFile || !WarningsOfExcerpts.Any(warning.Contains)));
     }
 }

@@ -43,6 +43,14 @@ public sealed class ConfigCommandsTests : IDisposable
         "no remote provider")]
     [InlineData(
         "creto.circuit-breaker.timeout = 7s, akka.cluster.seed-node = []", "did you mean akka.cluster.seed-nodes?")]
+    [InlineData("creto.circuit-breaker.peers.b.address = \"akka.tcp://b@127.0.0.1:1/user/b\"", "no remote provider")]
+    [InlineData(
+        """
+        creto.circuit-breaker.peers.b.address = "akka.tcp://b@127.0.0.1:2/user/b"
+        creto.circuit-breaker.peers.c.address = "akka.tcp://c@127.0.0.1:3/user/c"
+        akka.remote.dot-netty.tcp.port = 1
+        """,
+        "no remote provider")]
     [InlineData("demo.tour.before = 1s, creto.quorum.members { a = 1 }", "the demo cannot use this file: ")]
     [InlineData("demo.tour.before = 1s, creto.quorum.members { node-1 = 2, node-2 = 2 }", "expected node-3 too")]
     [InlineData(
