@@ -45,20 +45,19 @@ internal sealed class RecentActivity(TimeProvider time)
                 && now.At > before.At
                 ? now.Since(before) with
                 {
-                    OverLimit = kept.Max(now.RefusalsWhileClosedSince), SuccessRate = SuccessRate(kept, now),
+                    OverLimit = kept.Max(now.RefusalsWhileClosedSince),
+                    SuccessRateSinceOutage = SuccessRateSinceOutage(kept, now),
                 }
                 : null;
         }
     }
 
-    // With the outcomes from before a silence, a dead peer would look well. With those of the silence, a peer that has
+    // With the outcomes from before an outage, a dead peer would look well. With those of the outage, a peer that has
     // recovered would look dead.
-    private static double? SuccessRate(Queue<Reading> kept, in Reading now)
-    {
-        var first = kept.Append(now).Reverse().TakeWhile(reading => !reading.IsSilent).LastOrDefault(now);
-        var (successes, failures) = (now.Successes - first.Successes, now.Failures - first.Failures);
-        return successes + failures == 0 ? null : (double)successes / (successes + failures);
-    }
+    private static double? SuccessRateSinceOutage(Queue<Reading> kept, Reading now) => now.SuccessRateSince(
+        kept.Append(now).Reverse()
+            .TakeWhile(reading => reading is { IsSilent: false, HasOutage: false } && reading.Trips == now.Trips)
+            .LastOrDefault(now));
 
     private void Sample(PeerId peer, in Reading now)
     {
@@ -73,7 +72,7 @@ internal sealed class RecentActivity(TimeProvider time)
 
     private readonly record struct Reading(
         TimeSpan At, long Successes, long Failures, long Delivered, long Overflowed, long Lost, long Rejected,
-        long Trips, bool IsClosed, bool IsSilent, long Uncounted, long SentBytes, long ReceivedBytes)
+        long Trips, bool IsClosed, bool IsSilent, bool HasOutage, long Uncounted, long SentBytes, long ReceivedBytes)
     {
         public static Reading Of(PeerReport peer, TimeSpan at) => new(
             at,
@@ -86,6 +85,7 @@ internal sealed class RecentActivity(TimeProvider time)
             peer.Stats.Trips,
             peer.Stats.State == CircuitState.Closed,
             peer.SilentFor is not null,
+            peer.Stats.Outage is not null,
             peer.Stats.Neutral + peer.Stats.Stale,
             peer.SentBytes,
             peer.ReceivedBytes);
@@ -100,6 +100,12 @@ internal sealed class RecentActivity(TimeProvider time)
             Successes >= before.Successes && Failures >= before.Failures && Delivered >= before.Delivered
             && Lost >= before.Lost && SentBytes >= before.SentBytes && ReceivedBytes >= before.ReceivedBytes;
 
+        public double? SuccessRateSince(in Reading before)
+        {
+            var (successes, failures) = (Successes - before.Successes, Failures - before.Failures);
+            return successes + failures == 0 ? null : (double)successes / (successes + failures);
+        }
+
         public RecentActivityJson Since(in Reading before)
         {
             var (successes, failures) = (Successes - before.Successes, Failures - before.Failures);
@@ -108,7 +114,7 @@ internal sealed class RecentActivity(TimeProvider time)
                 seconds,
                 successes,
                 failures,
-                SuccessRate: null,
+                IsSilent ? null : SuccessRateSince(before),
                 (Delivered - before.Delivered) / seconds,
                 Overflowed - before.Overflowed,
                 Lost - before.Lost)

@@ -32,8 +32,7 @@ internal sealed record TroubleJson
 /// <param name="Successes">The number of successes.</param>
 /// <param name="Failures">The number of failures.</param>
 /// <param name="SuccessRate">
-/// The share of successes, from 0 to 1, without a silence of the peer and the time before it. Null if that leaves no
-/// successes and no failures.
+/// The share of successes, from 0 to 1. Null if there were no successes and no failures, or if the peer is silent.
 /// </param>
 /// <param name="MessagesPerSecond">The number of messages that were delivered to the peer, per second.</param>
 /// <param name="Overflowed">The number of messages that were dropped because a queue was full.</param>
@@ -49,6 +48,9 @@ internal sealed record RecentActivityJson(
 {
     /// <summary>The recent calls that <c>max-concurrent-calls</c> refused while the circuit was closed.</summary>
     public long OverLimit { get; init; }
+
+    /// <summary>The share of successes since the last outage or silence ended. Null while one lasts.</summary>
+    public double? SuccessRateSinceOutage { get; init; }
 
     /// <summary>The number of calls and pings that have ended, per second.</summary>
     public double OutcomesPerSecond { get; init; }

@@ -7,7 +7,7 @@ import { latencies, undelivered } from "./circuit.js";
 const shown = (value, format) => (Number.isFinite(value) ? format(value) : "–");
 const perSecond = (number) => `${bytes(Math.round(number))}/s`;
 
-const success = ["Success, 1 min", (c) => shown(c.silentFor ? null : c.lately?.successRate, percent)];
+const success = ["Success", (c) => shown(c.lately?.successRateSinceOutage, percent)];
 const p50 = ["Latency, p50", (c) => time(latencies(c)[0])];
 const p99 = ["Latency, p99", (c) => time(latencies(c)[1])];
 const opened = ["Times opened", (c) => count(c.trips)];

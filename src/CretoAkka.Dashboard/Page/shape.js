@@ -27,7 +27,8 @@ const isTrouble = isLike({
 
 const isLately = isLike({
   ...all(isNumber, "seconds messagesPerSecond"),
-  ...all(orNone(isNumber), "successRate lost overLimit outcomesPerSecond sentBytesPerSecond receivedBytesPerSecond"),
+  ...all(orNone(isNumber), "successRateSinceOutage lost overLimit"),
+  ...all(orNone(isNumber), "outcomesPerSecond sentBytesPerSecond receivedBytesPerSecond"),
 });
 
 const isQueue = isLike(all(isNumber, "waiting inFlight superseded expired delivered"));

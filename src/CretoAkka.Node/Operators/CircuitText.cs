@@ -27,9 +27,13 @@ internal static class CircuitText
     public static string FailedProbes(CircuitReport circuit) =>
         circuit.Trouble is { FailedProbes: > 0 and var failed } ? Text($"{failed}") : "";
 
-    /// <summary>The success rate over the last minute.</summary>
-    public static string Success(CircuitReport circuit) =>
-        circuit is { SilentFor: null, Lately.SuccessRate: { } rate } ? Percent(rate) : "-";
+    /// <summary>The success rate over the last minute, without an outage and the time before it.</summary>
+    public static string Success(CircuitReport circuit) => circuit switch
+    {
+        { Lately.SuccessRateSinceOutage: { } rate } => Percent(rate),
+        { SilentFor: null, Lately: { OutcomesPerSecond: null, SuccessRate: { } rate } } => Percent(rate),
+        _ => "-",
+    };
 
     /// <summary>The messages delivered per second over the last minute.</summary>
     public static string Speed(CircuitReport circuit) =>

@@ -159,6 +159,9 @@ internal sealed record LatelyReading
 
     public double MessagesPerSecond { get; set; }
 
+    public double? SuccessRateSinceOutage { get; set; }
+
+    /// <summary>Null if the node's version reports neither this nor the rate since the outage.</summary>
     public double? OutcomesPerSecond { get; set; }
 
     public long Lost { get; set; }

@@ -44,7 +44,7 @@ public sealed class HeadlineTests(Chromium chromium)
         network.Start("node-3");
         await StepAsync("recovered", "All reached", "node-1 reaches 3 of 3 members, and needs 2.", filled: 3);
         await Expect(timeline).ToContainTextAsync("Quorum backafter ");
-        await Expect(page.Card("node-3")).ToContainTextAsync("Success, 1 min100 %");
+        await Expect(page.Card("node-3")).ToContainTextAsync("Success100 %");
         Assert.Empty(page.Errors);
 
         async Task StepAsync(string picture, string verdict, string headline, int filled)
@@ -96,8 +96,8 @@ public sealed class HeadlineTests(Chromium chromium)
         await page.QuorumSaysAsync("api reaches 29 of 30 peers; store-7 is missing.");
         await Expect(page.Page.Locator("#troubles .why")).ToHaveTextAsync("its calls threw IOException");
         await Expect(page.Card("store-1").Locator("dt:visible"))
-            .ToHaveTextAsync(["Calls/s", "Success, 1 min", "Latency, p99"]);
-        await Expect(page.Card("store-1")).ToContainTextAsync("Success, 1 min100 %");
+            .ToHaveTextAsync(["Calls/s", "Success", "Latency, p99"]);
+        await Expect(page.Card("store-1")).ToContainTextAsync("Success100 %");
         var calls = await page.Card("store-1").Locator("dd").First.InnerTextAsync();
         Assert.InRange(double.Parse(calls, System.Globalization.CultureInfo.InvariantCulture), 0.8, 1.2);
         await Expect(page.Page.Locator(".queue:visible")).ToHaveCountAsync(0);

@@ -83,9 +83,40 @@ public sealed class IncidentTests : IAsyncLifetime
         var healed = await StepAsync(messages: 5, reached: 3, alert: null);
         Assert.Equal("0", healed.Cell("b", "undelivered"));
         Assert.Equal(("100 %", "100 %"), (healed.Cell("b", "success"), healed.Cell("c", "success")));
+        Assert.InRange((double)healed.JsonOf("b")["lately"]!["successRate"]!, 0.01, 0.99); // The whole minute.
         Assert.StartsWith("This node has its quorum back", QuorumLines().Last(), StringComparison.Ordinal);
         Assert.InRange(healed.Metric("sent_bytes_total", "b"), _sent, 100 * _sent);
         Assert.InRange((double)healed.JsonOf("b")["lately"]!["sentBytesPerSecond"]!, 0.1, 1000);
+    }
+
+    [Fact]
+    public async Task A_peer_whose_calls_throw_shows_the_exception_and_no_success_from_before()
+    {
+        for (var call = 0; call < 100; call++)
+        {
+            var answer = call < 95 ? Task.CompletedTask : Task.FromException(new HttpRequestException());
+            await Circuits.TryExecuteAsync("store", _ => answer);
+            _network.Pass(TimeSpan.FromSeconds(0.2));
+        }
+
+        var seen = await _views.ReadAsync();
+
+        Assert.Equal(
+            ("its calls threw HttpRequestException", "-"),
+            (seen.Cell("store", "cause"), seen.Cell("store", "success")));
+    }
+
+    [Fact]
+    public async Task An_outage_between_two_samples_is_left_out_of_the_success_rate_too()
+    {
+        _network.Pass(TimeSpan.FromSeconds(11));
+        while (Circuits.GetState("b") == Core.Circuits.CircuitState.Closed)
+            Circuits.RecordFailure("b");
+        Circuits.Reset("b");
+
+        var seen = await StepAsync(messages: 5, reached: 3, alert: null);
+
+        Assert.Equal("100 %", seen.Cell("b", "success"));
     }
 
     [Fact]
