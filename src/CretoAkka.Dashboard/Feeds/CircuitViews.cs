@@ -63,7 +63,10 @@ internal sealed class CircuitViews : IDisposable
     private CircuitView? CreateView(string instance)
     {
         // The commands of the application concern the whole node, so only the main page shows them.
-        var options = new CircuitDashboardOptions { Node = _options.Node, Settings = _options.Settings };
+        var options = new CircuitDashboardOptions
+        {
+            Node = _options.Node, Settings = _options.Settings, PagePath = _options.PagePath,
+        };
         lock (_lock)
         {
             return _disposed ? null : _others.GetOrAdd(instance, name => View(

@@ -178,6 +178,8 @@ public sealed class PeersRunTests
         Assert.Equal("[bulk] node-1 reaches 1 of 1 peer.", Lines(_output)[0]);
         Assert.Equal(0, await ActAsync(host, "--instance", "bulk", "--force-open", "node-3"));
         Assert.Equal(CircuitMode.ForcedOpen, bulk.GetStats("node-3").Mode);
+        await RunAsync(host, "--instance", "bulk");
+        Assert.Equal($"what to do: {host.Url}circuits/runbook.html#circuitopen", Lines(_output)[^1]);
 
         Assert.Equal(1, await RunAsync(host, "--instance", "bulky"));
         Assert.Contains("There is no such instance", _error.ToString(), StringComparison.Ordinal);
