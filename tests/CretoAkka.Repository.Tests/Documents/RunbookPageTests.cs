@@ -1,4 +1,6 @@
 using System.Text.RegularExpressions;
+using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Quorums;
 using Markdig;
 using Markdig.Extensions.AutoIdentifiers;
 
@@ -31,6 +33,11 @@ public sealed partial class RunbookPageTests
 
         GeneratedFile.Expect("src/CretoAkka.Dashboard/Page/runbook.html", Head + Markdown.ToHtml(markdown, pipeline));
     }
+
+    [Fact]
+    public void The_runbook_explains_every_cause() => Assert.All(
+        Enum.GetNames<TransitionCause>().Concat(Enum.GetNames<IsolationRefusal>()).Except(["None"]),
+        cause => Assert.Contains($"`{cause}`", WorkingCopy.Read("docs/runbook.md"), StringComparison.Ordinal));
 
     [GeneratedRegex(@"\[(?<text>[^\]]+)\]\((?!#|https:)[^)]+\)", RegexOptions.ExplicitCapture, 10_000)]
     private static partial Regex LinkToAnotherPage();
