@@ -6,7 +6,7 @@ internal static class Pages
     private const string Mark = "```";
 
     /// <summary>The paths of all pages, relative to the root of the repository.</summary>
-    public static IEnumerable<string> All => WorkingCopy.FilesIn("docs", ".md").Prepend("README.md");
+    public static IEnumerable<string> All => ["README.md", "CHANGELOG.md", .. WorkingCopy.FilesIn("docs", ".md")];
 
     /// <summary>Returns the code blocks of all pages that are in one of these languages.</summary>
     public static IEnumerable<Fence> FencesIn(params string[] languages) =>

@@ -40,6 +40,8 @@ public sealed class PackageContentTests(PackageFeed feed)
         Assert.Equal("Apache-2.0", told("license"));
         Assert.Equal("README.md", told("readme"));
         Assert.NotNull(zip.GetEntry("README.md"));
+        Assert.Contains("CHANGELOG.md", told("releaseNotes"), StringComparison.Ordinal);
+        Assert.NotNull(zip.GetEntry("CHANGELOG.md"));
         Assert.True(told("description").Length > 20, "a description of more than a few words");
         Assert.StartsWith("1.", told("version"), StringComparison.Ordinal);
     });

@@ -87,8 +87,8 @@ public sealed class PackageFeed : IAsyncLifetime
     }
 
     private static bool IsOfSources(string file) =>
-        file is ".editorconfig" or "docs/package.md" || file.StartsWith("src/", StringComparison.Ordinal)
-        || file.StartsWith("hocon/", StringComparison.Ordinal);
+        file is ".editorconfig" or "docs/package.md" or "CHANGELOG.md"
+        || file.StartsWith("src/", StringComparison.Ordinal) || file.StartsWith("hocon/", StringComparison.Ordinal);
 
     private Dictionary<string, string> Files(string ending) => Directory.EnumerateFiles(Folder, "*" + ending)
         .ToDictionary(file => Path.GetFileName(file).Replace($".{Version}{ending}", "", StringComparison.Ordinal));
