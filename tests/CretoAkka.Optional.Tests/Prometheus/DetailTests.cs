@@ -94,7 +94,7 @@ public sealed class DetailTests
 
         var basics = PeerCatalogue.All.Count(metric => !metric.IsDetail);
         var details = PeerCatalogue.All.Count - basics + 3 * SeriesOfAHistogram;
-        Assert.Equal((12, 101), (basics, details)); // The numbers in the setting's documentation.
+        Assert.Equal((12, 103), (basics, details)); // The numbers in the setting's documentation.
         Assert.Equal(
             Peers * basics + (settings.DetailedPeers + 1) * details,
             scrape.Split('\n').Count(line => line.Length > 0 && line[0] != '#'));
