@@ -27,7 +27,7 @@ internal sealed class ExperimentRunner(IAnsiConsole? terminal = null) : IExperim
         }
         try
         {
-            var outcome = await RunAsync(options, new RunProgress(terminal, error), cancellation);
+            var outcome = await RunAsync(options, new RunProgress(terminal, error, TimeProvider.System), cancellation);
             await output.WriteAsync(TableText.Of(outcome.Table));
             if (options.Out is { } directory)
                 ExperimentFiles.Write(directory, ExperimentNames.Of(options.Kind), outcome);

@@ -1,55 +1,54 @@
 using CretoAkka.Experiments.Runs;
 using CretoAkka.Node.Tests.Operators;
+using Microsoft.Extensions.Time.Testing;
 using Spectre.Console.Testing;
 
 namespace CretoAkka.Experiments.Tests;
 
-[Trait("Category", "Long")]
 public sealed class RunProgressTests
 {
-    private static readonly TimeSpan Often = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan Length = TimeSpan.FromSeconds(40);
+
+    private readonly FakeTimeProvider _time = new();
 
     [Fact]
     public async Task Progress_shows_the_current_step_and_its_elapsed_time()
     {
-        var output = new KeptText();
-        var run = new TaskCompletionSource<int>();
+        var output = new KeptText { NewLine = "\n" };
 
-        var shown = new RunProgress(terminal: null, output, Often).ShowAsync("the peer hangs", Length, () => run.Task);
+        var result = await new RunProgress(terminal: null, output, _time)
+            .ShowAsync("the peer hangs", Length, () => RunFor(TimeSpan.FromSeconds(10)));
 
-        await Await.ThatAsync(
-            () => output.ToString().Contains("   0 of about 40 s", StringComparison.Ordinal), "it shows how far it is");
-        run.SetResult(7);
-        Assert.Equal(7, await shown);
-        Assert.StartsWith("the peer hangs ...", output.ToString(), StringComparison.Ordinal);
+        Assert.Equal(7, result);
+        Assert.Equal("the peer hangs ...\n  10 of about 40 s\n", output.ToString());
     }
 
     [Fact]
     public async Task Progress_on_a_terminal_is_a_bar_that_is_drawn_in_place()
     {
         using var terminal = new TestConsole().EmitAnsiSequences();
-        var run = new TaskCompletionSource<int>();
 
-        var shown = new RunProgress(terminal, TextWriter.Null, Often)
-            .ShowAsync("", TimeSpan.FromTicks(1), () => run.Task);
+        await new RunProgress(terminal, TextWriter.Null, _time).ShowAsync("", Length, () => RunFor(Length));
 
-        await Await.ThatAsync(
-            () => terminal.Output.Contains($"\r{new string('#', 30)}", StringComparison.Ordinal), "the bar is full");
-        run.SetResult(0);
-        await shown;
+        Assert.Contains($"\r{new string('#', 30)}", terminal.Output, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task An_exception_of_the_run_propagates_and_ends_the_progress_output()
     {
         var output = new KeptText();
-        await Assert.ThrowsAsync<OperationCanceledException>(() => new RunProgress(null, output, Often)
+        await Assert.ThrowsAsync<OperationCanceledException>(() => new RunProgress(null, output, _time)
             .ShowAsync<int>("it ends", Length, () => throw new OperationCanceledException()));
         var then = output.ToString();
 
-        await new RunProgress(null, TextWriter.Null, Often).ShowAsync("another", Length, () => Task.FromResult(0));
+        await new RunProgress(null, TextWriter.Null, _time).ShowAsync("another", Length, () => RunFor(Length));
 
         Assert.Equal(then, output.ToString());
+    }
+
+    private Task<int> RunFor(TimeSpan duration)
+    {
+        _time.Advance(duration);
+        return Task.FromResult(7);
     }
 }

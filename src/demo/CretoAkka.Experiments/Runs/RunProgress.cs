@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using CretoAkka.Replicas.Output;
 using Spectre.Console;
@@ -8,8 +7,8 @@ namespace CretoAkka.Experiments.Runs;
 /// <summary>Shows the progress of a run as a bar on a terminal, or otherwise as periodic lines.</summary>
 /// <param name="terminal">The terminal for the progress bar, or null if there is none.</param>
 /// <param name="output">Receives the progress lines.</param>
-/// <param name="interval">The time between updates. Defaults to 1 s on a terminal, and 10 s otherwise.</param>
-internal sealed class RunProgress(IAnsiConsole? terminal, TextWriter output, TimeSpan? interval = null)
+/// <param name="time">The clock. Updates come every second on a terminal, and every 10 s otherwise.</param>
+internal sealed class RunProgress(IAnsiConsole? terminal, TextWriter output, TimeProvider time)
 {
     /// <summary>Prints a description, then runs an operation while showing the elapsed time.</summary>
     /// <param name="what">The description.</param>
@@ -33,12 +32,12 @@ internal sealed class RunProgress(IAnsiConsole? terminal, TextWriter output, Tim
 
     private async Task ShowAsync(TimeSpan length, CancellationToken end)
     {
-        var begun = Stopwatch.GetTimestamp();
-        using var timer = new PeriodicTimer(interval ?? TimeSpan.FromSeconds(terminal is null ? 10 : 1));
+        var begun = time.GetTimestamp();
+        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(terminal is null ? 10 : 1), time);
         try
         {
             while (await timer.WaitForNextTickAsync(end))
-                Show(Stopwatch.GetElapsedTime(begun), length);
+                Show(time.GetElapsedTime(begun), length);
         }
         catch (OperationCanceledException)
         {

@@ -15,6 +15,8 @@ public sealed class ExperimentTests
         TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(4),
         TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1), 2);
 
+    private static readonly RunProgress NoProgress = new(terminal: null, TextWriter.Null, TimeProvider.System);
+
     [SignalFact]
     public Task A_hung_peer_causes_stale_messages_without_a_breaker_and_refusals_with_a_naive_breaker() =>
         CheckHungPeerAsync(Short);
@@ -24,8 +26,7 @@ public sealed class ExperimentTests
 
     private static async Task CheckHungPeerAsync(FaultPlan plan)
     {
-        var experiment = new FaultExperiment(
-            () => new Hang(), plan, HungPeerTable.Of, seed: 1, new RunProgress(terminal: null, TextWriter.Null));
+        var experiment = new FaultExperiment(() => new Hang(), plan, HungPeerTable.Of, seed: 1, NoProgress);
 
         var outcome = await experiment.RunAsync(CancellationToken.None);
 
@@ -42,8 +43,7 @@ public sealed class ExperimentTests
     [Trait("Decision", "D14")]
     public async Task A_replica_that_is_forced_open_goes_on_by_the_trickle_and_not_where_a_circuit_refuses()
     {
-        var outcome = await new AgreementExperiment(Short, new RunProgress(terminal: null, TextWriter.Null))
-            .RunAsync(CancellationToken.None);
+        var outcome = await new AgreementExperiment(Short, NoProgress).RunAsync(CancellationToken.None);
 
         var cutOff = outcome.Table.Rows.Single(row => row.Measure == "Executed by the backup cut off");
         Assert.True(cutOff.Bare.Number > 0, cutOff.ToString());
