@@ -282,7 +282,7 @@ public sealed partial class PeerCircuits
     /// </example>
     public void SetHealthCheck(PeerId peer, Func<CancellationToken, Task<bool>>? check)
     {
-        var gate = _peers.GetOrAdd(peer, static settings => settings);
+        var gate = _peers.Hold(peer);
         if (check is not null && gate.Peer.IsPinged)
             throw new ArgumentException(
                 $"Peer '{peer}' has a session, so the library pings it and it needs no health check.", nameof(peer));

@@ -2,6 +2,7 @@ using CretoAkka.Calls;
 using CretoAkka.Circuits;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
+using CretoAkka.Peers;
 
 namespace CretoAkka;
 
@@ -25,7 +26,7 @@ public sealed partial class PeerCircuits
     /// <exception cref="ArgumentOutOfRangeException">The duration is not longer than zero.</exception>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
     public CommandReply ForceOpen(PeerId peer, TimeSpan? duration = null, bool overrideBudget = false) =>
-        _peers.GetOrAdd(peer).ForceOpen(duration, overrideBudget).ToCommandReply();
+        _peers.GetOrAdd(peer, PeerUse.Report).ForceOpen(duration, overrideBudget).ToCommandReply();
 
     /// <summary>Closes a circuit and keeps it closed. Failures are counted, but do not open it.</summary>
     /// <param name="peer">The peer. It is added if it is unknown.</param>
@@ -37,7 +38,7 @@ public sealed partial class PeerCircuits
     /// <exception cref="ArgumentOutOfRangeException">The duration is not longer than zero.</exception>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
     public CommandReply ForceClose(PeerId peer, TimeSpan? duration = null) =>
-        _peers.GetOrAdd(peer).Apply(CircuitInput.ForceClose(duration)).ToCommandReply();
+        _peers.GetOrAdd(peer, PeerUse.Report).Apply(CircuitInput.ForceClose(duration)).ToCommandReply();
 
     /// <summary>
     /// Closes a circuit and ends a forced state. Also clears the recent failures and trips, the last cause of failure,
@@ -49,7 +50,7 @@ public sealed partial class PeerCircuits
     /// <param name="peer">The peer. It is added if it is unknown.</param>
     /// <returns>Whether the command was applied. It is refused for a quarantined peer.</returns>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
-    public CommandReply Reset(PeerId peer) => _peers.GetOrAdd(peer).Reset().ToCommandReply();
+    public CommandReply Reset(PeerId peer) => _peers.GetOrAdd(peer, PeerUse.Report).Reset().ToCommandReply();
 
     /// <summary>Reports that the peer succeeded, for work that had no permit.</summary>
     /// <remarks>
@@ -59,7 +60,7 @@ public sealed partial class PeerCircuits
     /// <param name="peer">The peer. It is added if it is unknown.</param>
     /// <returns>Whether the outcome counted.</returns>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
-    public CompletionReply RecordSuccess(PeerId peer) => _peers.GetOrAdd(peer).ReportSuccess();
+    public CompletionReply RecordSuccess(PeerId peer) => _peers.GetOrAdd(peer, PeerUse.Report).ReportSuccess();
 
     /// <summary>
     /// Reports that the peer succeeded after <paramref name="latency"/>, for work that had no permit. The latency also
@@ -76,7 +77,7 @@ public sealed partial class PeerCircuits
     public CompletionReply RecordSuccess(PeerId peer, TimeSpan latency)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(latency, TimeSpan.Zero);
-        return _peers.GetOrAdd(peer).ReportSuccess(latency);
+        return _peers.GetOrAdd(peer, PeerUse.Report).ReportSuccess(latency);
     }
 
     /// <summary>Reports that the peer failed, for work that had no permit.</summary>
@@ -91,7 +92,7 @@ public sealed partial class PeerCircuits
     public CompletionReply RecordFailure(
         PeerId peer, TimeSpan? age = null, FailureCause cause = FailureCause.Reported)
     {
-        var gate = _peers.GetOrAdd(peer);
+        var gate = _peers.GetOrAdd(peer, PeerUse.Report);
         return gate.ReportFailure(gate.Now - age, cause);
     }
 
@@ -106,7 +107,7 @@ public sealed partial class PeerCircuits
     public void RecordLatency(PeerId peer, TimeSpan latency)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(latency, TimeSpan.Zero);
-        var gate = _peers.GetOrAdd(peer);
+        var gate = _peers.GetOrAdd(peer, PeerUse.Report);
         gate.Latency.Report(gate.Peer, latency, gate.Now);
     }
 }

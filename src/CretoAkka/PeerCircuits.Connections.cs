@@ -53,7 +53,7 @@ public sealed partial class PeerCircuits
 
     private void UseConnection(PeerId peer, string target, IPeerConnection? connection)
     {
-        var gate = _peers.GetOrAdd(peer, static settings => settings);
+        var gate = _peers.Hold(peer);
         _peers.Connect(gate, before => before switch
         {
             null when !gate.Peer.Settings.Session => throw new ArgumentException(

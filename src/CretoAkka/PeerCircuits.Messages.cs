@@ -80,7 +80,7 @@ public sealed partial class PeerCircuits
         PeerId peer, object payload, MessageTraits? traits = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(payload);
-        var gate = peer.Value.Length > 0 && !_slots.IsClosed ? _peers.TryGetOrAddRecipient(peer) : null;
+        var gate = peer.Value.Length > 0 && !_slots.IsClosed ? _peers.TryGetOrAdd(peer, PeerUse.Send) : null;
         var message = new Send(peer, payload, traits) { Route = Route.OfCaller() };
         return _sender.SendAsync(message, gate, Supervisor, cancellationToken);
     }
@@ -217,7 +217,7 @@ public sealed partial class PeerCircuits
 
     private void Tell(PeerId peer, ICommand message)
     {
-        if (peer.Value.Length > 0 && !_slots.IsClosed && _peers.TryGetOrAddRecipient(peer) is { } gate)
+        if (peer.Value.Length > 0 && !_slots.IsClosed && _peers.TryGetOrAdd(peer, PeerUse.Send) is { } gate)
             gate.Peer.Send(message);
         else
             Supervisor.Tell(message, ActorRefs.NoSender);

@@ -33,7 +33,7 @@ public sealed partial class PeerCircuits
     {
         ArgumentNullException.ThrowIfNull(address);
         RemoteTransport.Parse(address);
-        var gate = _peers.GetOrAdd(peer, settings => settings with { Address = address });
+        var gate = _peers.Hold(peer, settings => settings with { Address = address });
         if (gate.Peer.OwnTransport is { } own)
             throw new ArgumentException(
                 own is LocalTransport
@@ -91,7 +91,7 @@ public sealed partial class PeerCircuits
     public void AddPeer(PeerId peer, IActorRef target, bool onlyReportsCount)
     {
         ArgumentNullException.ThrowIfNull(target);
-        var gate = _peers.GetOrAdd(peer, static settings => settings with { Session = false });
+        var gate = _peers.Hold(peer, static settings => settings with { Session = false });
         _peers.Connect(gate, before => before switch
         {
             null => new LocalTransport(target, onlyReportsCount),
@@ -203,9 +203,9 @@ public sealed partial class PeerCircuits
 
     internal CircuitGate? Find(PeerId peer) => _peers.Find(peer);
 
-    internal CircuitGate GateForHandle(PeerId peer) => _peers.Peek(peer, forCall: true) ?? throw _peers.Full(peer);
+    internal CircuitGate GateForHandle(PeerId peer) => _peers.Peek(peer, PeerUse.Call) ?? throw _peers.Full(peer);
 
-    private CircuitGate GateForQuery(PeerId peer) => _peers.Peek(peer) ?? throw _peers.Full(peer);
+    private CircuitGate GateForQuery(PeerId peer) => _peers.Peek(peer, PeerUse.Report) ?? throw _peers.Full(peer);
 
     private PeerReport Report(CircuitGate gate) =>
         new(gate.Peer.Id, gate.Peer.Settings, gate.Stats(), gate.LatencyStats, gate.Peer.Counters.MessageStats)

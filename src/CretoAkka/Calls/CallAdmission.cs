@@ -70,7 +70,7 @@ internal sealed class CallAdmission(NodeClock clock, SlotTable slots, ILoggingAd
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private Circuit? AskCircuit(CircuitGate gate, CallOptions? options, out AdmittedCall call)
     {
-        gate.Peer.OnSolicited();
+        gate.Peer.OnCalled();
         var samples = options?.Kind is { Length: > 0 } kind ? RecorderOf(gate, kind) : gate.Latency;
         var isClosed = gate.TryAdmitFreely(out var admission);
         var timeout = TimeoutOf(gate, samples, options, isClosed);

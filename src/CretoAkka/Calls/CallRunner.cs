@@ -27,7 +27,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
             return ValueTask.FromCanceled<T>(caller);
         if (slots.IsClosed)
             return ValueTask.FromException<T>(Terminated());
-        if (peers.TryGetOrAddCallee(peer) is not { } gate)
+        if (peers.TryGetOrAdd(peer, PeerUse.Call) is not { } gate)
             return ValueTask.FromException<T>(peers.Full(peer));
 
         return _admission.Admit(gate, options, out var call) is { } refusing
@@ -47,7 +47,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
             return new(CallResult<T>.Failed(new OperationCanceledException(caller)));
         if (slots.IsClosed)
             return new(CallResult<T>.Failed(Terminated()));
-        if (peers.TryGetOrAddCallee(peer) is not { } gate)
+        if (peers.TryGetOrAdd(peer, PeerUse.Call) is not { } gate)
             return new(CallResult<T>.Failed(peers.Full(peer)));
 
         if (_admission.Admit(gate, options, out var call) is { } refusing)
@@ -81,7 +81,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
     /// <summary>Asks for a permit that the application completes itself.</summary>
     public bool TryAcquire(PeerId peer, out Permit permit)
     {
-        var gate = peers.GetOrAddCallee(peer);
+        var gate = peers.GetOrAdd(peer, PeerUse.Call);
         if (_admission.Admit(gate, options: null, out var call) is not null)
         {
             permit = default;

@@ -88,7 +88,7 @@ internal sealed class ClientCalls(PeerTable peers, CallRunner calls, SlotTable s
     {
         if (IsClosed || TryGetOrAdd(peer) is not { } gate)
             return null;
-        gate.Peer.OnSolicited();
+        gate.Peer.OnCalled();
         if (waitsForPeer)
             gate.AdvanceToCall();
         if ((waitsForPeer && gate.Circuit.Mode == CircuitMode.Automatic)
@@ -118,7 +118,7 @@ internal sealed class ClientCalls(PeerTable peers, CallRunner calls, SlotTable s
     {
         try
         {
-            return peers.GetOrAddCallee(peer);
+            return peers.GetOrAdd(peer, PeerUse.Call);
         }
         catch (InvalidOperationException notAdded)
         {

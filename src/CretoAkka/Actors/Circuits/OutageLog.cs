@@ -22,7 +22,7 @@ internal sealed class OutageLog(ICircuitView view, ILoggingAdapter log)
     private double Seconds => Math.Round((view.Now - Began).TotalSeconds, 1);
 
     // If the peer was removed during this outage, its counters have ended with it.
-    private object Lost => view.Peer.HadAddress && Began <= _createdAt
+    private object Lost => view.Peer.Role.HasLeft && Began <= _createdAt
         ? "all that were sent while the peer was removed"
         : view.Peer.Counters.LostMessages - _lostBefore;
 

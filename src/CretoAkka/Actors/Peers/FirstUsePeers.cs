@@ -6,8 +6,8 @@ using CretoAkka.Gates;
 namespace CretoAkka.Peers;
 
 /// <summary>
-/// The peers that were added implicitly on first use, rather than by the application or the settings. Such a peer makes
-/// room for a new peer if it is gone or idle, and is forgotten when it has been gone for long. Not thread-safe.
+/// The peers that neither the application nor the settings hold. Such a peer makes room for a new peer if it is gone or
+/// idle, and is forgotten when it has been gone for long. Not thread-safe.
 /// </summary>
 /// <param name="settings">The settings of the node.</param>
 /// <param name="isMember">Whether a peer is a member of the quorum. Members always stay.</param>
@@ -23,35 +23,32 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
     private readonly LinkedList<Entry> _entries = [];
     private readonly Dictionary<PeerId, LinkedListNode<Entry>> _nodes = [];
 
-    /// <summary>The peers, in no particular order.</summary>
-    public IEnumerable<Peer> Peers => _entries.Select(static entry => entry.Gate.Peer);
+    /// <summary>The number of peers that take a place in <c>max-unknown-peers</c>, if members are declared.</summary>
+    public int UnknownCount => _entries.Count(entry => IsUnknown(entry.Gate));
 
-    /// <summary>Whether a peer was added on first use.</summary>
-    public bool Contains(PeerId peer) => _nodes.ContainsKey(peer);
+    /// <summary>Adds a peer if nobody holds it, and otherwise removes it. Call this when its holders change.</summary>
+    public void Update(CircuitGate gate)
+    {
+        if (gate.Peer.Role.IsHeld)
+            Remove(gate.Peer.Id);
+        else if (!_nodes.ContainsKey(gate.Peer.Id))
+            _nodes[gate.Peer.Id] = _entries.AddLast(new Entry(gate));
+    }
 
-    /// <summary>Adds a peer.</summary>
-    public void Add(CircuitGate gate) => _nodes[gate.Peer.Id] = _entries.AddLast(new Entry(gate));
-
-    /// <summary>
-    /// Removes a peer from this set, because the peer has left or the application has now added it explicitly.
-    /// </summary>
     public void Remove(PeerId peer)
     {
-        if (!_nodes.Remove(peer, out var node))
-            return;
-        _entries.Remove(node);
-        node.Value.Gate.Peer.OnSolicited();
-        node.Value.Gate.Peer.IsService = false;
+        if (_nodes.Remove(peer, out var node))
+            _entries.Remove(node);
     }
 
     /// <summary>
     /// Examines a limited number of peers, and returns one that is gone or else the idle one that was least recently
     /// used. An idle peer whose latest use failed is the last choice. Returns null if it finds none.
     /// </summary>
-    /// <param name="helps">Whether the place of a peer is of use.</param>
+    /// <param name="mustBeUnknown">Whether the peer must free a place in <c>max-unknown-peers</c>.</param>
     /// <param name="mayBeIdle">Whether an idle peer will do.</param>
     /// <param name="now">The current time.</param>
-    public CircuitGate? FindReplaceable(Func<Peer, bool> helps, bool mayBeIdle, TimeSpan now)
+    public CircuitGate? FindReplaceable(bool mustBeUnknown, bool mayBeIdle, TimeSpan now)
     {
         var called = calls.Called();
         CircuitGate? idle = null;
@@ -59,7 +56,7 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
         {
             var node = _entries.First!;
             var gate = node.Value.Gate;
-            var mayLeave = helps(gate.Peer) && MayLeave(gate) && !called.Contains(gate);
+            var mayLeave = (!mustBeUnknown || IsUnknown(gate)) && MayLeave(gate) && !called.Contains(gate);
             if (mayLeave && IsGone(gate, now))
                 return gate;
             _entries.RemoveFirst();
@@ -95,13 +92,15 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
     }
 
     // A removed member usually goes on talking until it is stopped, which adds it again. Its end is no fault.
-    private TimeSpan RetentionOf(Peer peer) => peer is { HadAddress: true, Liveness.HeardAt: not null }
+    private TimeSpan RetentionOf(Peer peer) => peer is { Role.HasLeft: true, Liveness.HeardAt: not null }
         ? Times.Min(RetentionAfterRemoval, settings.Quorum.RetainRecord)
         : settings.Quorum.RetainRecord;
 
+    private bool IsUnknown(CircuitGate gate) => gate.Peer.Role.IsUnknown(isMember(gate.Peer.Id));
+
     private bool MayLeave(CircuitGate gate) => gate.Peer is { TakesMessages: false, Subscribers.IsEmpty: true }
         && gate.Circuit.Mode is CircuitMode.Automatic or CircuitMode.ObserveOnly or CircuitMode.Off
-        && !isMember(gate.Peer.Id);
+        && gate.Peer.Role.MayBeForgotten(isMember(gate.Peer.Id));
 
     // A client that gets no replies is not pinged, so its circuit never opens. Its silence counts instead.
     private bool IsGone(CircuitGate gate, TimeSpan now) => gate.Circuit.State != CircuitState.Closed

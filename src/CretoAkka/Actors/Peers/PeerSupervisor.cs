@@ -145,9 +145,9 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
             Forward(command, known);
         else if (command is Processed processed && peer.Value.Length > 0)
             _peers.ConfirmAfterRemoval(peer, processed);
-        else if (peer.Value.Length > 0 && !isQuery && TryAdd(command) is { } added)
+        else if (peer.Value.Length > 0 && !isQuery && _peers.TryGetOrAdd(peer, command.Use()) is { } added)
             Forward(command, added);
-        else if (peer.Value.Length > 0 && isQuery && _peers.Peek(peer) is { } unknown)
+        else if (peer.Value.Length > 0 && isQuery && _peers.Peek(peer, command.Use()) is { } unknown)
             Answer(CircuitCommands.Answer(command, unknown));
         else if (command is Send m)
             Refuse(m, m.Payload, m.Receipt);
@@ -156,9 +156,6 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         else
             Answer(new PeerUnknown(peer));
     }
-
-    private CircuitGate? TryAdd(ICommand command) =>
-        command is Send or Relay ? _peers.TryGetOrAddRecipient(command.Peer) : _peers.TryGetOrAdd(command.Peer);
 
     // Another thread may remove the peer at any moment, and its actor then stops. A SendAsync must end all the same.
     private static void Forward(object message, CircuitGate gate)
@@ -201,7 +198,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     {
         if (_names.Of(message, Sender) is not { } peer)
             return;
-        if (_peers.Find(peer) is { Peer.IsService: false } known)
+        if (_peers.FindSender(peer) is { } known)
             ForwardInbound(message, known.Peer);
         else if (TryAddInbound(peer))
             HandleInbound(message); // Again, so that the new peer learns where the message came from.
@@ -225,7 +222,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
             _node.MessageLog.DuplicateNodeName(peer, Sender.Path.Address, known: null);
         else if (!_node.Authentication.Knows(peer))
             _node.Authentication.Drop(peer, AuthenticationFailure.NoKey);
-        else if (_peers.TryGetOrAddInbound(peer) is not null)
+        else if (_peers.TryGetOrAdd(peer, PeerUse.Inbound) is not null)
             return true;
         else if (_loggedUnknownPeers.Count < MaxLoggedUnknownPeers && _loggedUnknownPeers.Add(peer))
             LogUnknown(peer);

@@ -1,4 +1,5 @@
 using CretoAkka.Configuration;
+using CretoAkka.Gates;
 
 namespace CretoAkka.Peers;
 
@@ -14,12 +15,12 @@ internal static class ReloadPlan
     {
         var (wasListed, isListed) = (before.Settings.Peers, after.Settings.Peers);
         var isRemoved = peers.ToLookup(
-            peer => wasListed.ContainsKey(peer.Id) && !isListed.ContainsKey(peer.Id) && !peer.WasAddedInCode);
+            peer => wasListed.ContainsKey(peer.Id) && !isListed.ContainsKey(peer.Id) && !peer.Role.IsAdded);
         return
         [
-            .. peers.Where(peer => isListed.ContainsKey(peer.Id) && !wasListed.ContainsKey(peer.Id) && !peer.IsFirstUse)
-                .Select(peer => new PeerChange.MarkAddedInCode(peer.Id)),
             .. isRemoved[true].Select(peer => new PeerChange.Remove(peer.Id)),
+            .. isRemoved[false].Where(peer => peer.Role.IsListed && !after.Contains(peer.Id))
+                .Select(peer => new PeerChange.Release(peer.Id)),
             .. isRemoved[false].SelectMany(
                 peer => Update(peer, before.Settings.For(peer.Id), after.SettingsOf(peer.Id))),
             .. after.Settings.SortedPeers
@@ -41,23 +42,14 @@ internal static class ReloadPlan
             next = next with { Address = newAddress };
             yield return new PeerChange.Move(peer.Id, newAddress);
         }
-        if (!peer.HasOwnSettings)
+        if (!peer.Role.HasOwnSettings)
             yield return new PeerChange.Apply(peer.Id, next);
     }
 }
 
 /// <summary>What a reload needs to know of a peer that the node has.</summary>
-internal sealed record PresentPeer(PeerId Id, PeerSettings Settings)
+internal sealed record PresentPeer(PeerId Id, PeerSettings Settings, PeerRole Role)
 {
-    /// <summary>Whether the peer was added on first use, and not by the application or the settings.</summary>
-    public bool IsFirstUse { get; init; }
-
-    /// <summary>Whether the application added the peer before the settings listed it.</summary>
-    public bool WasAddedInCode { get; init; }
-
-    /// <summary>Whether the peer got settings in code, which a reload leaves alone.</summary>
-    public bool HasOwnSettings { get; init; }
-
     /// <summary>Whether the application has connected the peer, so that it cannot get an address.</summary>
     public bool HasOwnTransport { get; init; }
 }
@@ -65,8 +57,8 @@ internal sealed record PresentPeer(PeerId Id, PeerSettings Settings)
 /// <summary>One step of a reload.</summary>
 internal abstract record PeerChange(PeerId Peer)
 {
-    /// <summary>The settings begin to list a peer of the application. It stays when they no longer do.</summary>
-    public sealed record MarkAddedInCode(PeerId Peer) : PeerChange(Peer);
+    /// <summary>The settings no longer list a peer that stays.</summary>
+    public sealed record Release(PeerId Peer) : PeerChange(Peer);
 
     public sealed record Remove(PeerId Peer) : PeerChange(Peer);
 

@@ -98,7 +98,10 @@ internal sealed class CircuitGate : ICircuitView
     public bool IsProvenFaulty => _lease.IsProvenFaulty;
 
     /// <inheritdoc cref="PeerReport.IsClient"/>
-    public bool IsClient => Peer is { IsUnsolicited: true, TakesMessages: false } && !_lease.IsMember;
+    public bool IsClient => !Peer.TakesMessages && Peer.Role.IsClient(_lease.IsMember);
+
+    /// <inheritdoc cref="PeerRole.IsService"/>
+    public bool IsService => Peer.Role.IsService(_lease.IsMember);
 
     /// <summary>How the latest ping, check or probe of the peer has ended.</summary>
     public LatestProbe LatestProbe { get; } = new();
@@ -712,7 +715,8 @@ internal sealed class CircuitGate : ICircuitView
         {
             AdvanceTimeLocked();
             _lease.Retire();
-            return new(_circuit, _average, _outage) { HadAddress = Peer.TakesMessages || Peer.HadAddress };
+            var role = Peer.Role with { HasLeft = Peer.TakesMessages || Peer.Role.HasLeft };
+            return new(_circuit, _average, _outage) { Role = role };
         }
     }
 
@@ -880,9 +884,6 @@ internal readonly record struct Admission(long Generation, GenerationCounter? Co
 /// <param name="Outage">The peer's outage record at the time of removal.</param>
 internal sealed record CircuitRecord(Circuit Circuit, OutcomeAverage Average, OutageRecord Outage)
 {
-    /// <inheritdoc cref="Peer.HadAddress"/>
-    public bool HadAddress { get; init; }
-
-    /// <inheritdoc cref="Peer.IsService"/>
-    public bool WasService { get; init; }
+    /// <summary>The role of the peer at its removal. Null if an earlier process saved the record.</summary>
+    public PeerRole? Role { get; init; }
 }

@@ -25,6 +25,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     private volatile SessionStatus _session = SessionStatus.None;
     private volatile RemoteQuarantine _quarantine;
     private volatile ParsedTarget? _target;
+    private PeerRole _role = PeerRole.Added;
     private IActorRef? _reference;
     private volatile HealthCheck? _healthCheck;
     private SendCredit? _credit;
@@ -34,14 +35,11 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// <summary>The name of the peer.</summary>
     public PeerId Id => id;
 
-    /// <summary>Whether the peer took messages before it was removed.</summary>
-    public bool HadAddress { get; private set; }
+    /// <summary>Who holds the peer, and how it was used.</summary>
+    public PeerRole Role => Volatile.Read(ref _role);
 
     /// <summary>Whether the peer has the name of this node.</summary>
     public bool IsSelf { get; private set; }
-
-    /// <summary>Whether the peer's own message created it, and the application has not added or called it.</summary>
-    public bool IsUnsolicited { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     /// <summary>The settings of the peer. Only its gate changes them.</summary>
     public PeerSettings Settings { get => _settings; set => _settings = value; }
@@ -62,16 +60,6 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
 
     /// <summary>Whether messages can be sent to the peer. False if the peer is used only for calls.</summary>
     public bool TakesMessages => Address is not null || OwnTransport is not null;
-
-    /// <summary>
-    /// Whether a call has created the peer although it was no member, and it neither sends nor takes messages. Such a
-    /// peer takes no place in <c>max-unknown-peers</c>.
-    /// </summary>
-    public bool IsService
-    {
-        get => Volatile.Read(ref field) && !TakesMessages;
-        set => Volatile.Write(ref field, value);
-    }
 
     /// <summary>Whether messages to the peer are numbered and acknowledged.</summary>
     public bool HasSession => Settings.Session && OwnTransport is not { CarriesSessions: false };
@@ -157,8 +145,10 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
         Interlocked.CompareExchange(ref _reference, reference, null) ?? reference;
 
     /// <summary>Records how the peer came to be added. Call this before other threads can see the peer.</summary>
-    public void OnAdded(bool isSelf, bool hadAddress, bool isUnsolicited) =>
-        (IsSelf, HadAddress, IsUnsolicited) = (isSelf, hadAddress, isUnsolicited);
+    public void OnAdded(bool isSelf, PeerRole role) => (IsSelf, _role) = (isSelf, role);
+
+    /// <summary>Changes <see cref="Role"/> atomically. Only the table of peers may change the holders.</summary>
+    public void ChangeRole(Func<PeerRole, PeerRole> change) => ImmutableInterlocked.Update(ref _role, change);
 
     /// <summary>Records that a node opens a session under the peer's name, and so gets its own replies again.</summary>
     public void OnHello(PeerOrigin origin)
@@ -170,11 +160,18 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// <summary>Records the sender of a session that goes on without a hello, after the peer was removed.</summary>
     public void OnSessionContinued(Address? address) => _origin ??= new(address, IsUnnamed: false, KeepAlive: default);
 
-    /// <summary>Records that the application adds or calls the peer, or reports the outcome of its own call.</summary>
-    public void OnSolicited()
+    /// <summary>Records that the application calls the peer, or reports the outcome of its own call.</summary>
+    public void OnCalled()
     {
-        if (IsUnsolicited) // A write at every call would make the callers contend for this field.
-            IsUnsolicited = false;
+        if (!Role.WasCalled) // A write at every call would make the callers contend for this field.
+            ChangeRole(static role => role with { WasCalled = true });
+    }
+
+    /// <summary>Records that this node admits a message of the peer.</summary>
+    public void OnHeard()
+    {
+        if (!Role.WasHeard)
+            ChangeRole(static role => role with { WasHeard = true });
     }
 
     /// <summary>Returns whether nothing has come from the peer for longer than a running node stays silent.</summary>

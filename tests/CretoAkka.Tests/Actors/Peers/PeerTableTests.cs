@@ -21,7 +21,7 @@ public sealed class PeerTableTests : IDisposable
     [Fact]
     public void Peers_are_listed_by_name_and_found_by_their_actors_until_they_are_removed()
     {
-        var (_, c, b) = (_table.GetOrAdd("d"), _table.GetOrAdd("c"), _table.GetOrAdd("b"));
+        var (_, c, b) = (_table.Hold("d"), _table.Hold("c"), _table.Hold("b"));
 
         Assert.True(_table.Remove("c"));
 
@@ -33,16 +33,16 @@ public sealed class PeerTableTests : IDisposable
     [Fact]
     public void Only_a_new_peer_is_configured()
     {
-        var gate = _table.GetOrAdd("b", settings => settings with { MaxConcurrentCalls = 1 });
+        var gate = _table.Hold("b", settings => settings with { MaxConcurrentCalls = 1 });
 
-        Assert.Same(gate, _table.GetOrAdd("b", settings => settings with { MaxConcurrentCalls = 2 }));
+        Assert.Same(gate, _table.Hold("b", settings => settings with { MaxConcurrentCalls = 2 }));
         Assert.Equal(1, gate.Peer.Settings.MaxConcurrentCalls);
     }
 
     [Fact]
     public void A_peek_adds_no_peer()
     {
-        Assert.Equal(CircuitState.Closed, _table.Peek("b")?.Circuit.State);
+        Assert.Equal(CircuitState.Closed, _table.Peek("b", PeerUse.Call)?.Circuit.State);
         Assert.Empty(Names);
     }
 
@@ -50,25 +50,25 @@ public sealed class PeerTableTests : IDisposable
     public void A_full_table_evicts_an_idle_peer_for_the_application_but_not_for_an_inbound_name()
     {
         _table.Add("b");
-        _table.GetOrAdd("c");
+        _table.GetOrAdd("c", PeerUse.Call);
         _table.Add("d");
 
-        Assert.Null(_table.TryGetOrAddInbound("e"));
+        Assert.Null(_table.TryGetOrAdd("e", PeerUse.Inbound));
         _table.Add("e");
 
         Assert.Equal(["b", "d", "e"], Names);
-        Assert.Throws<PeerLimitException>(() => _table.GetOrAdd("f"));
+        Assert.Throws<PeerLimitException>(() => _table.GetOrAdd("f", PeerUse.Call));
     }
 
     [Fact]
     public void A_peer_that_returns_gets_a_new_gate_with_its_old_circuit()
     {
-        var before = _table.GetOrAdd("b");
+        var before = _table.GetOrAdd("b", PeerUse.Call);
         while (before.Circuit.State == CircuitState.Closed)
             before.ReportFailure(startedAt: null);
         _table.Remove("b");
 
-        var after = _table.GetOrAdd("b");
+        var after = _table.GetOrAdd("b", PeerUse.Call);
 
         Assert.NotSame(before, after);
         Assert.Equal(CircuitState.Open, after.Circuit.State);

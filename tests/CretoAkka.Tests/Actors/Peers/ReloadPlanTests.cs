@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using CretoAkka.Configuration;
+using CretoAkka.Gates;
 using CretoAkka.Peers;
 using CretoAkka.Tests.Support;
 
@@ -9,42 +10,38 @@ namespace CretoAkka.Tests.Peers;
 [Trait("Decision", "D21")]
 public sealed class ReloadPlanTests
 {
-    private static readonly PresentPeer B = new("b", At("old"));
+    private static readonly PresentPeer B = new("b", At("old"), PeerRole.Listed);
 
     [Fact]
     public void Peers_are_removed_before_others_are_changed_or_added() => Assert.Equal(
         [new PeerChange.Remove("c"), new PeerChange.Apply("b", At("old")), Add("b"), Add("d")],
-        Plan(Listing(("b", "old"), ("c", "c")), Listing(("b", "old"), ("d", "d")), B, new("c", At("c"))));
+        Plan(Listing(("b", "old"), ("c", "c")), Listing(("b", "old"), ("d", "d")), B, B with { Id = "c" }));
 
     [Fact]
-    public void A_peer_that_the_application_added_first_stays_when_the_settings_drop_it()
-    {
-        Assert.Contains(new PeerChange.MarkAddedInCode("b"), Plan(Listing(), Listing(("b", "old")), B));
-        Assert.Equal(
-            [new PeerChange.Apply("b", At("old"))],
-            Plan(Listing(("b", "old")), Listing(), B with { WasAddedInCode = true }));
-    }
+    public void A_peer_that_the_application_added_first_stays_when_the_settings_drop_it() => Assert.Equal(
+        [new PeerChange.Release("b"), new PeerChange.Apply("b", At("old"))],
+        Plan(Listing(("b", "old")), Listing(), B with { Role = B.Role with { IsAdded = true } }));
 
     [Fact]
     public void A_peer_that_was_added_on_first_use_belongs_to_the_settings_that_list_it() => Assert.Equal(
         [new PeerChange.Move("b", "new"), new PeerChange.Apply("b", At("new")), Add("b")],
-        Plan(Listing(), Listing(("b", "new")), new PresentPeer("b", At(null)) { IsFirstUse = true }));
+        Plan(Listing(), Listing(("b", "new")), new PresentPeer("b", At(null), PeerRole.Called)));
 
     [Fact]
     public void A_peer_that_the_application_has_moved_stays_there_while_its_listed_address_is_the_same() =>
         Assert.Equal(
             [new PeerChange.Apply("b", At("moved")), Add("b")],
-            Plan(Listing(("b", "old")), Listing(("b", "old")), new PresentPeer("b", At("moved"))));
+            Plan(Listing(("b", "old")), Listing(("b", "old")), B with { Settings = At("moved") }));
 
     [Fact]
     public void A_peer_with_its_own_settings_only_follows_a_new_address() => Assert.Equal(
         [new PeerChange.Move("b", "new"), Add("b")],
-        Plan(Listing(("b", "old")), Listing(("b", "new")), B with { HasOwnSettings = true }));
+        Plan(Listing(("b", "old")), Listing(("b", "new")), B with { Role = B.Role with { HasOwnSettings = true } }));
 
     [Fact]
     public void A_peer_that_the_application_has_connected_gets_no_address() => Assert.Equal(
         [new PeerChange.IgnoreAddress("b"), new PeerChange.Apply("b", At(null)), Add("b")],
-        Plan(Listing(("b", null)), Listing(("b", "new")), new PresentPeer("b", At(null)) { HasOwnTransport = true }));
+        Plan(Listing(("b", null)), Listing(("b", "new")), B with { Settings = At(null), HasOwnTransport = true }));
 
     [Fact]
     public void A_removed_peer_returns_only_with_a_new_address()

@@ -1,0 +1,43 @@
+using CretoAkka.Gates;
+
+namespace CretoAkka.Peers;
+
+/// <summary>Decides whether the limits on peers have room for one more, and which peer must give way. Pure.</summary>
+/// <param name="FreePlaces">The free places in <c>max-peers</c>. Negative if the limit is exceeded.</param>
+/// <param name="FreeUnknownPlaces">Those in <c>max-unknown-peers</c>. Null if that limit does not apply.</param>
+internal readonly record struct PeerRoom(int FreePlaces, int? FreeUnknownPlaces)
+{
+    /// <summary>Returns what a new peer needs. The settings have been checked to list no more peers than fit.</summary>
+    public Vacancy ForNew(PeerRole role) => role.IsListed ? Vacancy.Free
+        : FreePlaces < 0 ? Vacancy.None
+        : FreePlaces == 0 && ForUnknown == Vacancy.Free ? Vacancy.ReplaceAny
+        : ForUnknown;
+
+    /// <summary>What a peer needs to take a place in <c>max-unknown-peers</c>.</summary>
+    public Vacancy ForUnknown => FreeUnknownPlaces switch
+    {
+        null or > 0 => Vacancy.Free,
+        0 => Vacancy.ReplaceUnknown,
+        _ => Vacancy.None,
+    };
+
+    /// <summary>
+    /// Returns whether a new peer may replace one that is only idle. Otherwise it may replace only one that is gone, so
+    /// that made-up names cannot displace the working peers of this node.
+    /// </summary>
+    public static bool MayReplaceIdle(PeerRole role) => role.WasCalled || !role.WasHeard;
+}
+
+/// <summary>How a peer can get its place.</summary>
+internal enum Vacancy
+{
+    Free,
+
+    /// <summary>Any peer that may be forgotten must give way.</summary>
+    ReplaceAny,
+
+    /// <summary>A peer that takes a place in <c>max-unknown-peers</c> must give way.</summary>
+    ReplaceUnknown,
+
+    None,
+}

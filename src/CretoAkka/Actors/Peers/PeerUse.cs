@@ -1,0 +1,29 @@
+using static CretoAkka.Circuits.CircuitProtocol;
+
+namespace CretoAkka.Peers;
+
+/// <summary>The ways in which a name is used, and so becomes a peer without being added.</summary>
+internal enum PeerUse
+{
+    /// <summary>A call. The application has chosen the name.</summary>
+    Call,
+
+    /// <summary>A reported outcome, evidence, or a reference. The name may come from a lying peer.</summary>
+    Report,
+
+    /// <summary>A message to the peer. Like a report, but the name of this node adds no peer.</summary>
+    Send,
+
+    /// <summary>A message from the peer.</summary>
+    Inbound,
+}
+
+internal static class PeerUses
+{
+    /// <summary>How a command uses its peer. The method of the same name uses it in the same way.</summary>
+    public static PeerUse Use(this ICommand command) => command switch
+    {
+        Send or Relay => PeerUse.Send,
+        _ => PeerUse.Report,
+    };
+}

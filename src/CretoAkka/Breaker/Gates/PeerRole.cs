@@ -1,0 +1,54 @@
+namespace CretoAkka.Gates;
+
+/// <summary>Who holds a peer, and how it was used. What the peer is to this node follows from that. Immutable.</summary>
+/// <remarks>
+/// The cluster sensor holds its peers as the application does, by adding them. Whether a peer is a member is not stored
+/// here, because each epoch can change it.
+/// </remarks>
+internal sealed record PeerRole
+{
+    public static readonly PeerRole Listed = new() { IsListed = true };
+    public static readonly PeerRole Added = new() { IsAdded = true };
+    public static readonly PeerRole Called = new() { WasCalled = true };
+    public static readonly PeerRole Heard = new() { WasHeard = true };
+
+    /// <summary>
+    /// The role of a peer that a message to it, a reported outcome or evidence creates. A lying peer may have made up
+    /// that name, so it needs the same room as a name that is heard.
+    /// </summary>
+    public static readonly PeerRole Named = new() { WasCalled = true, WasHeard = true };
+
+    /// <summary>Whether the settings have a section for the peer.</summary>
+    public bool IsListed { get; init; }
+
+    /// <summary>Whether the application has added the peer.</summary>
+    public bool IsAdded { get; init; }
+
+    /// <summary>Whether the peer got settings in code, which a reload leaves alone.</summary>
+    public bool HasOwnSettings { get; init; }
+
+    /// <summary>Whether the application has called the peer, reported an outcome, or created it by another use.</summary>
+    public bool WasCalled { get; init; }
+
+    /// <summary>Whether this node has admitted the peer's messages.</summary>
+    public bool WasHeard { get; init; }
+
+    /// <summary>Whether the peer is a member, or has been one.</summary>
+    public bool WasMember { get; init; }
+
+    /// <summary>Whether the peer took messages before it was removed.</summary>
+    public bool HasLeft { get; init; }
+
+    public bool IsHeld => IsListed || IsAdded || HasOwnSettings;
+
+    public bool MayBeForgotten(bool isMember) => !IsHeld && !isMember;
+
+    /// <summary>Returns whether the peer is only called. Its messages need a place, like those of a stranger.</summary>
+    public bool IsService(bool isMember) => MayBeForgotten(isMember) && !WasHeard;
+
+    /// <summary>Returns whether the peer takes a place in <c>max-unknown-peers</c>, if members are declared.</summary>
+    public bool IsUnknown(bool isMember) => MayBeForgotten(isMember) && WasHeard;
+
+    /// <summary>Returns whether the peer only sends messages, so that its end is no fault.</summary>
+    public bool IsClient(bool isMember) => IsUnknown(isMember) && !WasCalled;
+}
