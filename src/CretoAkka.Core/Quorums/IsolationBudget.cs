@@ -57,7 +57,7 @@ public sealed class IsolationBudget
     public Membership? Membership { get; }
 
     /// <summary>
-    /// Whether this node itself seems to be cut off from the network. While this is true, no circuit may open
+    /// Whether this node itself seems to be cut off from the network. While this is true, no member's circuit may open
     /// automatically. See <see cref="SelfSuspicion"/>.
     /// </summary>
     public bool IsLocalIsolationSuspected { get; }
@@ -106,7 +106,7 @@ public sealed class IsolationBudget
     /// <summary>Like <see cref="Plan"/>, but an automatic trip evicts no peer that is known to fail now.</summary>
     internal IsolationPlan PlanWithout(Func<string, TimeSpan, bool> isFailing, IsolationRequest request, TimeSpan now)
     {
-        if (IsLocalIsolationSuspected && request.Rank == IsolationRank.Open)
+        if (IsSparedByLocalIsolation(request))
             return new(IsolationRefusal.LocalIsolation, []);
         if (request.Peer == Membership?.Self)
             return new(IsolationRefusal.BudgetSpent, []); // A node never isolates itself.
@@ -132,8 +132,7 @@ public sealed class IsolationBudget
     public bool TryTake(in IsolationRequest request, TimeSpan now, [NotNullWhen(true)] out IsolationBudget? next)
     {
         next = null;
-        if (IsLocalIsolationSuspected && request.Rank == IsolationRank.Open || MissingWeight(request) > 0
-            || request.Peer == Membership?.Self)
+        if (IsSparedByLocalIsolation(request) || MissingWeight(request) > 0 || request.Peer == Membership?.Self)
             return false;
         var holder = TryGet(request.Peer, out var held)
             ? held with { Rank = request.Rank, RankedSince = now, IsOverride = held.IsOverride || request.IsOverride }
@@ -174,6 +173,10 @@ public sealed class IsolationBudget
     private IsolationBudget With(IsolatedPeers isolated) =>
         new(_policy, Membership, isolated, IsLocalIsolationSuspected);
 
+    // The quorum needs only members, so any other peer is cut off as usual.
+    private bool IsSparedByLocalIsolation(in IsolationRequest request) =>
+        IsLocalIsolationSuspected && request.Rank == IsolationRank.Open && Membership?.WeightOf(request.Peer) != 0;
+
     private long WeightOf(string peer) => Membership?.WeightOf(peer) ?? 0;
 
     // Eviction: choosing the circuits that close to make room.
@@ -182,7 +185,7 @@ public sealed class IsolationBudget
     /// <param name="membership">The new membership.</param>
     /// <param name="evictions">
     /// The circuits that must close because the new limit is smaller, in the order of eviction (see
-    /// <see cref="Plan"/>). The list contains only circuits that opened automatically.
+    /// <see cref="Plan"/>). The list contains only members whose circuits opened automatically.
     /// </param>
     /// <returns>
     /// The new budget, which still contains all isolated peers. Call <see cref="GiveBack"/> for each circuit that you
@@ -201,7 +204,7 @@ public sealed class IsolationBudget
         }
         var reweighed = Holders.Aggregate(IsolatedPeers.None, (all, h) => all.Set(h, membership.WeightOf(h.Peer)));
         var next = new IsolationBudget(_policy, membership, reweighed, IsLocalIsolationSuspected);
-        var automatic = Holders.Where(h => h.IsAutomatic).ToList();
+        var automatic = reweighed.Evictable.ToList();
         evictions = next.Excess == 0 ? [] : next.ChooseEvictions(next.Excess, automatic) ?? Ordered(automatic);
         return next;
     }
