@@ -334,7 +334,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         _ => e.Message,
     };
 
-    /// <summary>A peer no longer holds a slot in the isolation budget.</summary>
+    /// <summary>A slot in the isolation budget may be free, or may be taken over now.</summary>
     internal sealed class BudgetFreed : ILocalMessage
     {
         public static readonly BudgetFreed Instance = new();

@@ -24,7 +24,7 @@ internal sealed class QuorumWatch(
     {
         foreach (var peer in budget.Charges.Peers)
         {
-            if (find(peer) is { Circuit: { State: CircuitState.Closed, Mode: CircuitMode.Automatic } } gate)
+            if (find(peer) is { Circuit: { State: CircuitState.Closed, Mode: not CircuitMode.ForcedClosed } } gate)
                 gate.Quarantine();
         }
     }

@@ -17,7 +17,10 @@ namespace CretoAkka.Gates;
 /// <param name="policy">The limits of the budget.</param>
 /// <param name="find">Finds a peer's gate.</param>
 /// <param name="isolation">Detects whether this node itself is cut off. Null disables the detection.</param>
-/// <param name="freed">Called when a slot is released. It may run under a gate's lock, so it must only enqueue.</param>
+/// <param name="freed">
+/// Called when a quarantine may find a slot that it could not get before. It may run under a gate's lock, so it must
+/// only enqueue.
+/// </param>
 /// <param name="cluster">This node's place in an Akka.Cluster.</param>
 internal sealed class SharedBudget(
     IsolationPolicy policy,
@@ -132,8 +135,14 @@ internal sealed class SharedBudget(
     }
 
     /// <summary>Changes the rank of a peer's slot, for example from open to quarantined.</summary>
-    public void Rerank(string peer, IsolationRank rank, TimeSpan now) => ImmutableInterlocked.Update(
-        ref _budget, static (budget, to) => budget.Rerank(to.peer, to.rank, to.now), (peer, rank, now));
+    public void Rerank(string peer, IsolationRank rank, TimeSpan now)
+    {
+        var wasFixed = Now.TryGet(peer, out var held) && !held.IsAutomatic;
+        ImmutableInterlocked.Update(
+            ref _budget, static (budget, to) => budget.Rerank(to.peer, to.rank, to.now), (peer, rank, now));
+        if (wasFixed && (held with { Rank = rank }).IsAutomatic)
+            freed?.Invoke();
+    }
 
     /// <summary>Releases a peer's slot.</summary>
     public void Release(string peer)
@@ -159,8 +168,11 @@ internal sealed class SharedBudget(
     }
 
     /// <summary>Applies new limits.</summary>
-    public void ApplyPolicy(IsolationPolicy changed) =>
-        ImmutableInterlocked.Update(ref _budget, static (budget, to) => budget.Under(to), changed);
+    public void ApplyPolicy(IsolationPolicy changed)
+    {
+        if (ImmutableInterlocked.Update(ref _budget, static (budget, to) => budget.Under(to), changed))
+            freed?.Invoke();
+    }
 
     /// <summary>Records that a peer is proven faulty.</summary>
     /// <returns>
@@ -195,8 +207,10 @@ internal sealed class SharedBudget(
             var next = budget.Under(membership, out var evictions);
             Evict(evictions);
             if (evictions.Count == 0 && TrySet(budget, next))
-                return;
+                break;
         }
+        if (Charges.Peers.Count > 0) // Some programs declare an epoch in every block.
+            freed?.Invoke();
     }
 
     private void Evict(IReadOnlyList<IsolationHolder> holders)
