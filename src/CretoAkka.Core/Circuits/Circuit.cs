@@ -59,7 +59,7 @@ public sealed record Circuit
 
     /// <summary>
     /// The number of the current generation. It grows at every change of state or mode, at a reset, and when the
-    /// membership epoch or the peer's incarnation changes. An incarnation is one run of the peer's process.
+    /// peer's incarnation changes. An incarnation is one run of the peer's process.
     /// </summary>
     public long Generation { get; private init; }
 
@@ -155,8 +155,7 @@ public sealed record Circuit
     // for which a real circuit would be open.
     private TimeSpan QuietSince { get; init; }
 
-    // When the current generation began. Later than EnteredAt if the epoch or the peer's incarnation has changed in the
-    // current state.
+    // When the current generation began. Later than EnteredAt if the peer has restarted in the current state.
     private TimeSpan GenerationBegan { get; init; }
 
     /// <summary>

@@ -196,10 +196,7 @@ public readonly record struct CircuitInput
     /// </summary>
     public static CircuitInput ReleaseQuarantine() => new() { Kind = What.ReleaseQuarantine };
 
-    /// <summary>
-    /// The membership's epoch or the peer's incarnation has changed. Outcomes of all earlier permits are stale from now
-    /// on.
-    /// </summary>
+    /// <summary>The peer's process has restarted. Outcomes of all earlier permits are stale from now on.</summary>
     public static CircuitInput Renew() => new() { Kind = What.Renew };
 
     /// <summary>

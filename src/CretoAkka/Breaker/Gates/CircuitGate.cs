@@ -204,9 +204,7 @@ internal sealed class CircuitGate : ICircuitView
         }
     }
 
-    /// <summary>
-    /// Makes all earlier permits stale. Called when a new epoch starts or the peer's process has restarted.
-    /// </summary>
+    /// <summary>Makes all earlier permits stale. Called when the peer's process has restarted.</summary>
     public void Renew()
     {
         lock (_lock)
@@ -829,8 +827,8 @@ internal sealed class CircuitGate : ICircuitView
         return step.Reply;
     }
 
-    // "renewed" is true if the generation changed only because the peer restarted or the epoch changed. The failure
-    // windows then keep their outcomes.
+    // "renewed" is true if the generation changed only because the peer restarted. The failure windows then keep their
+    // outcomes.
     private void StartGenerationLocked(Circuit before, Circuit after, TimeSpan now, bool renewed, CallError error)
     {
         _published.Counter.Seal();

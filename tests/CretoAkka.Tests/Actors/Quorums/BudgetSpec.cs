@@ -143,7 +143,7 @@ public class BudgetSpec : CircuitTestKit
     }
 
     [Fact]
-    public void A_new_epoch_makes_old_permits_stale_and_readmits_peers_that_no_longer_fit()
+    public void A_new_epoch_keeps_permits_valid_and_readmits_peers_that_no_longer_fit()
     {
         Sys.EventStream.Subscribe(TestActor, typeof(MembershipChanged));
         Fail(Node2, 3);
@@ -153,7 +153,7 @@ public class BudgetSpec : CircuitTestKit
 
         Assert.Equal(2, FishForMessage<MembershipChanged>(_ => true).Membership.Epoch);
         Assert.Equal((CircuitState.Closed, true), StateOf(Node2));
-        Assert.Equal(CompletionReply.Stale, Circuits.Complete(permit, Outcome.Failure));
+        Assert.Equal(CompletionReply.Recorded, Circuits.Complete(permit, Outcome.Failure));
         Assert.Throws<ArgumentException>(() => Circuits.SetMembership(2, ["test", Node2]));
         Assert.Throws<ArgumentException>(() => Circuits.SetMembership(3, []));
         Assert.Equal(2, Circuits.GetQuorum().Membership!.Epoch);
