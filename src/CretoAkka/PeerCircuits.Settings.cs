@@ -146,14 +146,15 @@ public sealed partial class PeerCircuits
             return null;
         if (after.Members.IsEmpty)
             throw Refuse(MembersReader.Path, "none", "members, because this node started with some");
+        var membership = new Membership(
+            after.Epoch, _node.Name, after.Members.ToDictionary(m => m.Key.Value, m => m.Value), after.FaultModel);
         var epoch = _budget.Now.Membership?.Epoch ?? -1;
-        if (after.Epoch <= epoch)
+        if (after.Epoch <= epoch && !membership.Repeats(_budget.Now.Membership))
             throw Refuse(
                 "quorum.epoch",
                 FormattableString.Invariant($"{after.Epoch}"),
                 FormattableString.Invariant($"more than {epoch}, because the members changed"));
-        return new Membership(
-            after.Epoch, _node.Name, after.Members.ToDictionary(m => m.Key.Value, m => m.Value), after.FaultModel);
+        return membership;
     }
 
     private static CretoConfigurationException Refuse(string path, string value, string expected) => new(

@@ -6,7 +6,6 @@ internal sealed class RaftPeers(PeerCircuits circuits)
     private readonly Dictionary<PeerId, string> _added = [];
     private PeerId[] _configured = [];
     private PeerId? _leader;
-    private long _epoch;
 
     // The addresses are those of voters and learners. This node need not be among them.
     public void OnConfiguration(IReadOnlyDictionary<PeerId, string> addresses, IReadOnlyList<PeerId> voters)
@@ -19,7 +18,7 @@ internal sealed class RaftPeers(PeerCircuits circuits)
                 OnAddress(name, address);
         }
         if (voters.Count > 0) // The log of a new learner is empty.
-            circuits.SetMembership(++_epoch, voters);
+            circuits.SetMembership((circuits.GetQuorum().Membership?.Epoch ?? 0) + 1, voters);
         _configured = [.. addresses.Keys];
         RemoveFormerMembers();
     }
