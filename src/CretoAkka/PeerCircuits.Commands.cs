@@ -26,7 +26,7 @@ public sealed partial class PeerCircuits
     /// <exception cref="ArgumentOutOfRangeException">The duration is not longer than zero.</exception>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
     public CommandReply ForceOpen(PeerId peer, TimeSpan? duration = null, bool overrideBudget = false) =>
-        _peers.GetOrAdd(peer, PeerUse.Report).ForceOpen(duration, overrideBudget).ToCommandReply();
+        _peers.GetOrAdd(peer, PeerUse.Call).ForceOpen(duration, overrideBudget).ToCommandReply();
 
     /// <summary>Closes a circuit and keeps it closed. Failures are counted, but do not open it.</summary>
     /// <param name="peer">The peer. It is added if it is unknown.</param>
@@ -38,7 +38,7 @@ public sealed partial class PeerCircuits
     /// <exception cref="ArgumentOutOfRangeException">The duration is not longer than zero.</exception>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
     public CommandReply ForceClose(PeerId peer, TimeSpan? duration = null) =>
-        _peers.GetOrAdd(peer, PeerUse.Report).Apply(CircuitInput.ForceClose(duration)).ToCommandReply();
+        _peers.GetOrAdd(peer, PeerUse.Call).Apply(CircuitInput.ForceClose(duration)).ToCommandReply();
 
     /// <summary>
     /// Closes a circuit and ends a forced state. Also clears the recent failures and trips, the last cause of failure,
@@ -50,7 +50,7 @@ public sealed partial class PeerCircuits
     /// <param name="peer">The peer. It is added if it is unknown.</param>
     /// <returns>Whether the command was applied. It is refused for a quarantined peer.</returns>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
-    public CommandReply Reset(PeerId peer) => _peers.GetOrAdd(peer, PeerUse.Report).Reset().ToCommandReply();
+    public CommandReply Reset(PeerId peer) => _peers.GetOrAdd(peer, PeerUse.Call).Reset().ToCommandReply();
 
     /// <summary>Reports that the peer succeeded, for work that had no permit.</summary>
     /// <remarks>

@@ -203,9 +203,7 @@ public sealed partial class PeerCircuits
 
     internal CircuitGate? Find(PeerId peer) => _peers.Find(peer);
 
-    internal CircuitGate GateForHandle(PeerId peer) => _peers.Peek(peer, PeerUse.Call) ?? throw _peers.Full(peer);
-
-    private CircuitGate GateForQuery(PeerId peer) => _peers.Peek(peer, PeerUse.Report) ?? throw _peers.Full(peer);
+    internal CircuitGate GateForQuery(PeerId peer) => _peers.Peek(peer) ?? throw _peers.Full(peer);
 
     private PeerReport Report(CircuitGate gate) =>
         new(gate.Peer.Id, gate.Peer.Settings, gate.Stats(), gate.LatencyStats, gate.Peer.Counters.MessageStats)

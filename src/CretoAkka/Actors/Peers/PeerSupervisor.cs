@@ -147,7 +147,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
             _peers.ConfirmAfterRemoval(peer, processed);
         else if (peer.Value.Length > 0 && !isQuery && _peers.TryGetOrAdd(peer, command.Use()) is { } added)
             Forward(command, added);
-        else if (peer.Value.Length > 0 && isQuery && _peers.Peek(peer, command.Use()) is { } unknown)
+        else if (peer.Value.Length > 0 && isQuery && _peers.Peek(peer) is { } unknown)
             Answer(CircuitCommands.Answer(command, unknown));
         else if (command is Send m)
             Refuse(m, m.Payload, m.Receipt);

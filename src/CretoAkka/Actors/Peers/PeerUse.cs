@@ -5,7 +5,7 @@ namespace CretoAkka.Peers;
 /// <summary>The ways in which a name is used, and so becomes a peer without being added.</summary>
 internal enum PeerUse
 {
-    /// <summary>A call. The application has chosen the name.</summary>
+    /// <summary>A call, a query or an operator's command. The application has chosen the name.</summary>
     Call,
 
     /// <summary>A reported outcome, evidence, or a reference. The name may come from a lying peer.</summary>
@@ -24,6 +24,7 @@ internal static class PeerUses
     public static PeerUse Use(this ICommand command) => command switch
     {
         Send or Relay => PeerUse.Send,
+        ForceOpen or ForceClose or Reset or ReleaseQuarantine => PeerUse.Call,
         _ => PeerUse.Report,
     };
 }

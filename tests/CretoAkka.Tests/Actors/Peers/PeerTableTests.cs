@@ -42,7 +42,7 @@ public sealed class PeerTableTests : IDisposable
     [Fact]
     public void A_peek_adds_no_peer()
     {
-        Assert.Equal(CircuitState.Closed, _table.Peek("b", PeerUse.Call)?.Circuit.State);
+        Assert.Equal(CircuitState.Closed, _table.Peek("b")?.Circuit.State);
         Assert.Empty(Names);
     }
 

@@ -14,9 +14,9 @@ public class UnknownPeerSpec : CircuitTestKit
     [Fact]
     public void With_declared_members_others_are_refused_unless_the_application_names_them()
     {
-        var refused = Assert.Throws<PeerLimitException>(() => Circuits.GetStats("stranger"));
+        var refused = Assert.Throws<PeerLimitException>(() => Circuits.RecordSuccess("stranger"));
         Assert.Contains("creto.quorum.max-unknown-peers = 0", refused.Message, StringComparison.Ordinal);
-        Circuits.Supervisor.Tell(new GetStats("stranger"), TestActor);
+        Circuits.Supervisor.Tell(new RecordSuccess("stranger"), TestActor);
         ExpectMsg(new PeerUnknown("stranger"));
 
         Circuits.AddPeer("friend");
