@@ -9,8 +9,8 @@ namespace CretoAkka.Peers;
 /// the delivering thread. This bypasses the supervisor's mailbox, which all peers would otherwise share. Thread-safe.
 /// </summary>
 /// <remarks>
-/// Messages from unknown peers go to the supervisor. Messages of other types become dead letters, unless the one Ask
-/// that has the same path is waiting for its reply.
+/// Messages from unknown peers and from services go to the supervisor. Messages of other types become dead letters,
+/// unless the one Ask that has the same path is waiting for its reply.
 /// </remarks>
 [System.Diagnostics.CodeAnalysis.SuppressMessage(
     "Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
@@ -34,7 +34,7 @@ internal sealed class InboundEntryPoint : DirectActorRef
         if (message is SessionProtocol.Hello { Cluster: not null })
             _supervisor.Tell(message, sender); // A cluster sensor may have to see it first.
         else if (message is SessionProtocol.IInbound inbound && _names.Of(inbound, sender) is { } peer)
-            (_peers.Find(peer)?.Peer.Actor ?? _supervisor).Tell(message, sender);
+            (_peers.FindSender(peer)?.Peer.Actor ?? _supervisor).Tell(message, sender);
         else if (message is not SessionProtocol.IInbound && PermanentTempName.HiddenAsk(Provider, Path.Name) is { } ask)
             ask.Tell(message, sender);
         else

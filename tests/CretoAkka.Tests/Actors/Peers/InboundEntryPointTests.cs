@@ -32,6 +32,23 @@ public sealed class InboundEntryPointTests : CircuitTestKit
         Assert.NotNull(Circuits.FindPeer("node-7"));
     }
 
+    [Fact]
+    [Trait("Decision", "D19")]
+    public void With_members_a_frame_in_the_name_of_a_called_service_is_dropped_until_the_service_is_added()
+    {
+        Circuits.SetMembership(1, ["test"]);
+        Assert.True(Circuits.TryAcquire("database", out _));
+
+        EventFilter.Warning(contains: "Messages from database are dropped")
+            .ExpectOne(() => Door.Tell(FrameFrom("database"), TestActor));
+        Settle();
+        ExpectNoMsg(TimeSpan.Zero);
+
+        Circuits.AddPeer("database");
+        Door.Tell(FrameFrom("database"), TestActor);
+        ExpectMsg<SessionProtocol.UnknownSession>();
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(PeerId.MaxLength + 1)]
