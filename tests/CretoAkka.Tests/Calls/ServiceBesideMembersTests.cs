@@ -141,9 +141,23 @@ public sealed class ServiceBesideMembersTests : IDisposable
     }
 
     [Fact]
-    public void A_service_that_was_removed_is_created_again_by_the_next_call()
+    public void A_late_call_does_not_bring_back_a_member_that_was_removed_before_it_left()
     {
         Start();
+        A.RemovePeer("c");
+        A.SetMembership(2, ["a", "b"]);
+
+        Assert.IsType<PeerLimitException>(Call("c"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_service_that_was_removed_is_created_again_by_the_next_call(bool wasAdded)
+    {
+        Start();
+        if (wasAdded)
+            A.AddPeer(Database);
         Assert.Null(Call(Database));
         A.RemovePeer(Database);
 

@@ -174,6 +174,13 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
             ChangeRole(static role => role with { WasHeard = true });
     }
 
+    /// <summary>Records that the peer is a member.</summary>
+    public void OnMember()
+    {
+        if (!Role.WasMember)
+            ChangeRole(static role => role with { WasMember = true });
+    }
+
     /// <summary>Returns whether nothing has come from the peer for longer than a running node stays silent.</summary>
     /// <param name="keepAlive">This node's keep-alive. The peer's own applies if it is longer.</param>
     /// <param name="now">The current time.</param>

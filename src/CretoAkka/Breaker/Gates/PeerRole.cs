@@ -33,7 +33,7 @@ internal sealed record PeerRole
     /// <summary>Whether this node has admitted the peer's messages.</summary>
     public bool WasHeard { get; init; }
 
-    /// <summary>Whether the peer is a member, or has been one.</summary>
+    /// <summary>Whether the peer was a member at the end of an epoch, or at its own removal.</summary>
     public bool WasMember { get; init; }
 
     /// <summary>Whether the peer took messages before it was removed.</summary>
