@@ -41,22 +41,32 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
             _entries.Remove(node);
     }
 
-    /// <summary>
-    /// Examines a limited number of peers, and returns one that is gone or else the idle one that was least recently
-    /// used. An idle peer whose latest use failed is the last choice. Returns null if it finds none.
-    /// </summary>
-    /// <param name="mustBeUnknown">Whether the peer must free a place in <c>max-unknown-peers</c>.</param>
-    /// <param name="mayBeIdle">Whether an idle peer will do.</param>
+    /// <summary>Returns whether a place is free, or can be freed. Removes no peer.</summary>
+    /// <param name="vacancy">How the place can be had.</param>
+    /// <param name="mayBeIdle">Whether an idle peer may give way. Otherwise it must be gone.</param>
     /// <param name="now">The current time.</param>
-    public CircuitGate? FindReplaceable(bool mustBeUnknown, bool mayBeIdle, TimeSpan now)
+    /// <param name="leaving">The peer that must give way. Null if none must, or none can.</param>
+    public bool TryVacate(Vacancy vacancy, bool mayBeIdle, TimeSpan now, out CircuitGate? leaving)
+    {
+        leaving = vacancy is Vacancy.ReplaceAny or Vacancy.ReplaceUnknown
+            ? FindReplaceable(mustBeUnknown: vacancy == Vacancy.ReplaceUnknown, mayBeIdle, now)
+            : null;
+        return vacancy == Vacancy.Free || leaving is not null;
+    }
+
+    // Examines a limited number of peers, and returns one that is gone or else the idle one that was least recently
+    // used. An idle peer whose latest use failed is the last choice. Returns null if it finds none.
+    private CircuitGate? FindReplaceable(bool mustBeUnknown, bool mayBeIdle, TimeSpan now)
     {
         var called = calls.Called();
         CircuitGate? idle = null;
-        for (var remaining = Math.Min(_entries.Count, MaxScanned); remaining > 0; remaining--)
+        for (int remaining = _entries.Count, examined = 0; remaining > 0 && examined < MaxScanned; remaining--)
         {
             var node = _entries.First!;
             var gate = node.Value.Gate;
-            var mayLeave = (!mustBeUnknown || IsUnknown(gate)) && MayLeave(gate) && !called.Contains(gate);
+            var helps = !mustBeUnknown || IsUnknown(gate);
+            examined += helps ? 1 : 0;
+            var mayLeave = helps && MayLeave(gate) && !called.Contains(gate);
             if (mayLeave && IsGone(gate, now))
                 return gate;
             _entries.RemoveFirst();

@@ -3,14 +3,13 @@ using CretoAkka.Gates;
 namespace CretoAkka.Peers;
 
 /// <summary>Decides whether the limits on peers have room for one more, and which peer must give way. Pure.</summary>
-/// <param name="FreePlaces">The free places in <c>max-peers</c>. Negative if the limit is exceeded.</param>
+/// <param name="FreePlaces">The free places in <c>max-peers</c>. Listed peers can exceed that limit.</param>
 /// <param name="FreeUnknownPlaces">Those in <c>max-unknown-peers</c>. Null if that limit does not apply.</param>
 internal readonly record struct PeerRoom(int FreePlaces, int? FreeUnknownPlaces)
 {
     /// <summary>Returns what a new peer needs. The settings have been checked to list no more peers than fit.</summary>
     public Vacancy ForNew(PeerRole role) => role.IsListed ? Vacancy.Free
-        : FreePlaces < 0 ? Vacancy.None
-        : FreePlaces == 0 && ForUnknown == Vacancy.Free ? Vacancy.ReplaceAny
+        : FreePlaces <= 0 && ForUnknown == Vacancy.Free ? Vacancy.ReplaceAny
         : ForUnknown;
 
     /// <summary>What a peer needs to take a place in <c>max-unknown-peers</c>.</summary>
@@ -25,7 +24,7 @@ internal readonly record struct PeerRoom(int FreePlaces, int? FreeUnknownPlaces)
     /// Returns whether a new peer may replace one that is only idle. Otherwise it may replace only one that is gone, so
     /// that made-up names cannot displace the working peers of this node.
     /// </summary>
-    public static bool MayReplaceIdle(PeerRole role) => role.WasCalled || !role.WasHeard;
+    public static bool MayReplaceIdle(PeerRole role, bool isMember) => !role.IsClient(isMember);
 }
 
 /// <summary>How a peer can get its place.</summary>

@@ -9,7 +9,7 @@ public sealed class PeerRoomTests
     [Theory]
     [InlineData(1, null, nameof(Vacancy.Free))]
     [InlineData(0, null, nameof(Vacancy.ReplaceAny))]
-    [InlineData(-1, null, nameof(Vacancy.None))]
+    [InlineData(-1, null, nameof(Vacancy.ReplaceAny))]
     [InlineData(1, 1, nameof(Vacancy.Free))]
     [InlineData(0, 1, nameof(Vacancy.ReplaceAny))]
     [InlineData(1, 0, nameof(Vacancy.ReplaceUnknown))]
@@ -28,9 +28,12 @@ public sealed class PeerRoomTests
         Assert.Equal(Vacancy.Free, new PeerRoom(0, 1).ForUnknown);
 
     [Fact]
-    public void Only_a_name_from_the_network_may_not_replace_an_idle_peer()
+    public void Only_a_name_from_the_network_that_is_no_member_may_not_replace_an_idle_peer()
     {
-        Assert.False(PeerRoom.MayReplaceIdle(PeerRole.Heard));
-        Assert.True(Array.TrueForAll([PeerRole.Added, PeerRole.Called, PeerRole.Named], PeerRoom.MayReplaceIdle));
+        Assert.False(PeerRoom.MayReplaceIdle(PeerRole.Heard, isMember: false));
+        Assert.True(PeerRoom.MayReplaceIdle(PeerRole.Heard, isMember: true));
+        Assert.All(
+            [PeerRole.Added, PeerRole.Called, PeerRole.Named],
+            role => Assert.True(PeerRoom.MayReplaceIdle(role, isMember: false)));
     }
 }
