@@ -210,6 +210,7 @@ public sealed partial class PeerCircuits
         {
             Reach = gate.Reach,
             IsClient = gate.IsClient,
+            IsActor = gate.Peer.OwnTransport is { CarriesSessions: false },
             Via = gate.Via,
             Address = gate.Peer.Address ?? gate.Peer.OwnTransport?.Target,
             NeedsRestart = gate.Peer.Quarantine != RemoteQuarantine.None,

@@ -66,6 +66,9 @@ public sealed record PeerReport(
     /// <summary>Whether the quarantine is the peer's, so that this process is the one to restart.</summary>
     internal bool HasQuarantinedThisNode { get; init; }
 
+    /// <summary>Whether the peer was added as an actor, which has no session whatever its settings say.</summary>
+    internal bool IsActor { get; init; }
+
     /// <summary>The path on this node at which the peer's messages find no actor. It is unchecked text.</summary>
     internal string? MissingTarget { get; init; }
 
@@ -80,6 +83,6 @@ public sealed record PeerReport(
     /// target actor has opened its circuit. Failed calls do not make a peer silent while its session answers.
     /// </summary>
     public bool IsSilent => SilentFor is not null
-        || (Address is not null && Settings.Session && !Messages.IsEstablished)
+        || (Address is not null && Settings.Session && !IsActor && !Messages.IsEstablished)
         || Stats.Outage is { Failure: FailureCause.Stuck };
 }

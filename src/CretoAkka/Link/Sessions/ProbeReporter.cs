@@ -33,7 +33,8 @@ internal sealed class ProbeReporter(CircuitGate gate, Action? newIncarnation = n
         if (!gate.TryAdmitProbe(now, timeout, out permit))
             return false;
         gate.Latency.SessionTimeout = gate.Peer.HasSession ? timeout : null;
-        gate.Peer.Liveness.OnRequestSent(now);
+        if (gate.Peer.HasSession) // Only an acknowledgement would end the silence.
+            gate.Peer.Liveness.OnRequestSent(now);
         return true;
     }
 
@@ -60,11 +61,7 @@ internal sealed class ProbeReporter(CircuitGate gate, Action? newIncarnation = n
     /// Reports a success, because the timeout passed without a reported failure. The peer has not answered, so the
     /// success is not recorded as a sign of life.
     /// </summary>
-    public void Pass(Admission permit)
-    {
-        gate.Peer.Liveness.Forget();
-        gate.CompleteProbe(permit, Outcome.Success, FailureCause.Unspecified);
-    }
+    public void Pass(Admission permit) => gate.CompleteProbe(permit, Outcome.Success, FailureCause.Unspecified);
 
     /// <summary>
     /// Reports a failure: the answer arrived in time, but too many of the earlier messages were lost.
