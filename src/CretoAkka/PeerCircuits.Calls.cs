@@ -264,7 +264,8 @@ public sealed partial class PeerCircuits
     /// The check runs once per <c>session.keep-alive</c> if the peer answered no call in that time, and once per
     /// <c>session.probe-interval</c> while the circuit is not closed. A peer whose check returns false stays cut off.
     /// A check that throws or takes longer than <c>session.min-timeout</c> fails too, but a successful call silences
-    /// it. Checking stops when the peer is removed.
+    /// it. Setting a check again replaces only the function, and keeps the schedule and the earlier results. Checking
+    /// stops when the peer is removed.
     /// </remarks>
     /// <param name="peer">The peer to check. It is added if it is unknown.</param>
     /// <param name="check">Checks whether the peer is alive. It must not block. Pass null to stop checking.</param>
@@ -310,6 +311,11 @@ public sealed partial class PeerCircuits
     /// </summary>
     internal void SetHealthCheck(CircuitGate gate, Func<ICheckRun>? check)
     {
+        if (check is not null && gate.Peer.HealthCheck is { } running)
+        {
+            running.Begin = check;
+            return;
+        }
         gate.Peer.HealthCheck = check is null ? null : new(check, _checks);
         if (check is not null)
             _checks.Tell(new HealthCheckActor.Begin(gate), ActorRefs.NoSender);

@@ -23,7 +23,8 @@ internal sealed class HealthCheck(Func<ICheckRun> begin, IActorRef actor)
     // One bit for each verdict that has been logged.
     private int _logged;
 
-    public Func<ICheckRun> Begin => begin;
+    /// <summary>Prepares a run. Replacing it keeps what the earlier runs have shown.</summary>
+    public Func<ICheckRun> Begin { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = begin;
 
     /// <summary>Whether checks that get no answer count for nothing.</summary>
     public bool IsSilenced => _isSilenced;
