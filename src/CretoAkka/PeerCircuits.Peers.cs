@@ -29,7 +29,10 @@ public sealed partial class PeerCircuits
     /// The address is not an absolute actor path, or the peer was added as an actor of this node.
     /// </exception>
     /// <exception cref="PeerLimitException">The limit on peers is reached.</exception>
-    public void AddPeer(PeerId peer, string address)
+    public void AddPeer(PeerId peer, string address) => SetAddress(peer, address, adds: true);
+
+    // An update alone does not take a peer over from the settings.
+    private void SetAddress(PeerId peer, string address, bool adds)
     {
         ArgumentNullException.ThrowIfNull(address);
         RemoteTransport.Parse(address);
@@ -40,6 +43,7 @@ public sealed partial class PeerCircuits
                     ? $"Peer '{peer}' is an actor of this node: remove it first."
                     : $"Peer '{peer}' has connections of the application: remove it first.",
                 nameof(peer));
+        gate.Peer.ChangeRole(role => adds || role.IsAdded ? role with { IsAdded = true, AddedAddress = address } : role);
         _peers.Move(gate, address);
     }
 
@@ -63,7 +67,7 @@ public sealed partial class PeerCircuits
         if (known.Address == address)
             known.Actor.Tell(new ChannelProtocol.AddressChanged(address, known.HasSession), ActorRefs.NoSender);
         else
-            AddPeer(peer, address);
+            SetAddress(peer, address, adds: false);
     }
 
     /// <summary>

@@ -29,7 +29,7 @@ public sealed class RemovedMemberTests : ThreeMembers
     [Fact]
     public void A_member_that_the_settings_remove_is_missing_and_one_that_was_never_used_is_not()
     {
-        Start(Members + "\ncreto.circuit-breaker.peers.b.failure-threshold = 3", "a");
+        Start($"{Members}\ncreto.circuit-breaker.peers.b.address = \"{VirtualNode.AddressOf("b")}\"", "a");
 
         A.Circuits.UpdateSettings(A.Circuits.Settings with { Peers = A.Circuits.Settings.Peers.Clear() });
         Assert.Equal(["b"], A.Circuits.GetQuorum().Missing);

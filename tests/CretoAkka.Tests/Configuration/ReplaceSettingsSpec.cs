@@ -97,17 +97,17 @@ public sealed class ReplaceSettingsSpec() : CircuitTestKit(Texts.Read(Before))
     }
 
     [Fact]
-    public void A_peer_that_the_settings_named_first_leaves_with_its_section_though_code_added_it_too()
+    public void A_peer_that_the_settings_tuned_first_keeps_the_address_that_code_gave_it()
     {
         Circuits.AddPeer("b", "akka://b/user/x");
 
         Assert.True(Update("creto.circuit-breaker.peers.b = null"));
 
-        Assert.Null(Circuits.FindPeer("b"));
+        Assert.Equal("akka://b/user/x", Circuits.FindPeer("b")?.Address);
     }
 
     [Fact]
-    public void A_peer_that_was_only_used_before_the_settings_named_it_leaves_with_its_section()
+    public void A_peer_that_was_used_before_the_settings_tuned_it_outlives_its_section()
     {
         const string strangers = "creto.quorum.max-unknown-peers = 1";
         Assert.True(Update(strangers));
@@ -116,7 +116,7 @@ public sealed class ReplaceSettingsSpec() : CircuitTestKit(Texts.Read(Before))
 
         Assert.True(Update(strangers));
 
-        Assert.Null(Circuits.FindPeer("d"));
+        Assert.Equal(1, Circuits.FindPeer("d")?.Stats.Successes);
     }
 
     [Fact]

@@ -41,6 +41,10 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
             _entries.Remove(node);
     }
 
+    /// <summary>Returns whether nobody holds a peer or has used it, so that it need not exist.</summary>
+    public static bool IsUnused(CircuitGate gate) =>
+        gate.Peer.Role is { IsHeld: false, WasCalled: false, WasHeard: false } && HasNothingToKeep(gate);
+
     /// <summary>Returns whether a place is free, or can be freed. Removes no peer.</summary>
     /// <param name="vacancy">How the place can be had.</param>
     /// <param name="mayBeIdle">Whether an idle peer may give way. Otherwise it must be gone.</param>
@@ -108,9 +112,12 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
 
     private bool IsUnknown(CircuitGate gate) => gate.Peer.Role.IsUnknown(isMember(gate.Peer.Id));
 
-    private bool MayLeave(CircuitGate gate) => gate.Peer is { TakesMessages: false, Subscribers.IsEmpty: true }
-        && gate.Circuit.Mode is CircuitMode.Automatic or CircuitMode.ObserveOnly or CircuitMode.Off
-        && gate.Peer.Role.MayBeForgotten(isMember(gate.Peer.Id));
+    private bool MayLeave(CircuitGate gate) =>
+        gate.Peer.Role.MayBeForgotten(isMember(gate.Peer.Id)) && HasNothingToKeep(gate);
+
+    private static bool HasNothingToKeep(CircuitGate gate) =>
+        gate.Peer is { TakesMessages: false, Subscribers.IsEmpty: true }
+        && gate.Circuit.Mode is CircuitMode.Automatic or CircuitMode.ObserveOnly or CircuitMode.Off;
 
     // A client that gets no replies is not pinged, so its circuit never opens. Its silence counts instead.
     private bool IsGone(CircuitGate gate, TimeSpan now) => gate.Circuit.State != CircuitState.Closed

@@ -13,26 +13,29 @@ internal static class ReloadPlan
     public static IReadOnlyList<PeerChange> For(
         ConfiguredPeers before, ConfiguredPeers after, IReadOnlyList<PresentPeer> peers)
     {
-        var (wasListed, isListed) = (before.Settings.Peers, after.Settings.Peers);
         var isRemoved = peers.ToLookup(
-            peer => wasListed.ContainsKey(peer.Id) && !isListed.ContainsKey(peer.Id) && !peer.Role.IsAdded);
+            peer => IsDropped(peer, after) && before.SettingsOf(peer.Id).Address is not null && !peer.Role.IsAdded);
         return
         [
             .. isRemoved[true].Select(peer => new PeerChange.Remove(peer.Id)),
-            .. isRemoved[false].Where(peer => peer.Role.IsListed && !after.Contains(peer.Id))
-                .Select(peer => new PeerChange.Release(peer.Id)),
-            .. isRemoved[false].SelectMany(
-                peer => Update(peer, before.Settings.For(peer.Id), after.SettingsOf(peer.Id))),
+            .. isRemoved[false].SelectMany(peer => Update(peer, before, after)),
             .. after.Settings.SortedPeers
-                .Where(peer => after.Contains(peer) && (!after.IsSelf(peer) || isListed[peer].Address is null))
+                .Where(after.Contains)
+                .Where(peer => !after.IsSelf(peer) || after.Settings.For(peer).Address is null)
                 .Select(peer => new PeerChange.Add(peer)),
         ];
     }
 
-    private static IEnumerable<PeerChange> Update(PresentPeer peer, PeerSettings before, PeerSettings after)
+    private static bool IsDropped(PresentPeer peer, ConfiguredPeers after) =>
+        peer.Role.IsListed && !after.Contains(peer.Id);
+
+    private static IEnumerable<PeerChange> Update(PresentPeer peer, ConfiguredPeers before, ConfiguredPeers after)
     {
-        var next = after with { Address = peer.Settings.Address, Session = peer.Settings.Session };
-        var newAddress = after.Address == before.Address ? null : after.Address;
+        var section = after.SettingsOf(peer.Id);
+        var next = section with { Address = peer.Settings.Address, Session = peer.Settings.Session };
+        var newAddress = section.Address == before.Settings.For(peer.Id).Address ? null
+            : IsDropped(peer, after) ? peer.Role.AddedAddress
+            : section.Address;
         if (newAddress is not null && peer.HasOwnTransport)
         {
             yield return new PeerChange.IgnoreAddress(peer.Id);
@@ -44,6 +47,8 @@ internal static class ReloadPlan
         }
         if (!peer.Role.HasOwnSettings)
             yield return new PeerChange.Apply(peer.Id, next);
+        if (IsDropped(peer, after))
+            yield return new PeerChange.Release(peer.Id);
     }
 }
 
@@ -57,7 +62,7 @@ internal sealed record PresentPeer(PeerId Id, PeerSettings Settings, PeerRole Ro
 /// <summary>One step of a reload.</summary>
 internal abstract record PeerChange(PeerId Peer)
 {
-    /// <summary>The settings no longer list a peer that stays.</summary>
+    /// <summary>The settings no longer hold a peer. It stays if anything else holds or uses it.</summary>
     public sealed record Release(PeerId Peer) : PeerChange(Peer);
 
     public sealed record Remove(PeerId Peer) : PeerChange(Peer);

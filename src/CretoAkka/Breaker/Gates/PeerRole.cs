@@ -24,6 +24,9 @@ internal sealed record PeerRole
     /// <summary>Whether the application has added the peer.</summary>
     public bool IsAdded { get; init; }
 
+    /// <summary>The address that the application has given the peer, if it has added the peer.</summary>
+    public string? AddedAddress { get; init; }
+
     /// <summary>Whether the peer got settings in code, which a reload leaves alone.</summary>
     public bool HasOwnSettings { get; init; }
 

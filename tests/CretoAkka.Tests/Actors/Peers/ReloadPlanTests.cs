@@ -19,8 +19,13 @@ public sealed class ReloadPlanTests
 
     [Fact]
     public void A_peer_that_the_application_added_first_stays_when_the_settings_drop_it() => Assert.Equal(
-        [new PeerChange.Release("b"), new PeerChange.Apply("b", At("old"))],
+        [new PeerChange.Apply("b", At("old")), new PeerChange.Release("b")],
         Plan(Listing(("b", "old")), Listing(), B with { Role = B.Role with { IsAdded = true } }));
+
+    [Fact]
+    public void A_peer_that_the_settings_only_tuned_is_released_and_not_removed() => Assert.Equal(
+        [new PeerChange.Apply("b", At(null)), new PeerChange.Release("b")],
+        Plan(Listing(("b", null)), Listing(), new PresentPeer("b", At(null), PeerRole.Listed)));
 
     [Fact]
     public void A_peer_that_was_added_on_first_use_belongs_to_the_settings_that_list_it() => Assert.Equal(
