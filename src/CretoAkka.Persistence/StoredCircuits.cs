@@ -127,12 +127,14 @@ internal readonly record struct SnapshotFlaw(string Reason, bool IsLater = false
 /// <param name="Cause">Why the circuit opened. Stored as a string, because a later version may add causes.</param>
 /// <param name="LastFailure">The kind of the last failure before the circuit opened, also stored as a string.</param>
 /// <param name="IsSessionSilent">Whether a failure of the peer's session opened the circuit.</param>
+/// <param name="AllowsEarlyProbes">Whether calls may probe early. Versions before 1.9.0 do not store it.</param>
 internal sealed record StoredCircuit(
-    string Peer, double Left, int Trips, string Cause, string LastFailure, bool IsSessionSilent)
+    string Peer, double Left, int Trips, string Cause, string LastFailure, bool IsSessionSilent,
+    bool AllowsEarlyProbes = false)
 {
     public static StoredCircuit Of(PeerId peer, RememberedCircuit circuit) => new(
         peer.Value, circuit.Left.TotalSeconds, circuit.BackoffExponent, $"{circuit.TripCause}",
-        $"{circuit.LastFailure}", circuit.IsSessionSilent);
+        $"{circuit.LastFailure}", circuit.IsSessionSilent, circuit.AllowsEarlyProbes);
 
     public RememberedCircuit After(TimeSpan age)
     {
@@ -142,6 +144,9 @@ internal sealed record StoredCircuit(
             Math.Max(0, Trips),
             Enum.TryParse<TransitionCause>(Cause, out var cause) ? cause : TransitionCause.None,
             Enum.TryParse<FailureCause>(LastFailure, out var failure) ? failure : FailureCause.Unspecified,
-            IsSessionSilent);
+            IsSessionSilent)
+        {
+            AllowsEarlyProbes = AllowsEarlyProbes,
+        };
     }
 }

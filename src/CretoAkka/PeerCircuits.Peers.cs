@@ -151,15 +151,15 @@ public sealed partial class PeerCircuits
 
     /// <summary>Returns the state and the counters of one circuit.</summary>
     /// <remarks>
-    /// An unknown peer is not added: the result is that of a new circuit, closed and with all counters at zero.
-    /// <see cref="FindPeer"/> tells whether a peer is known.
+    /// An unknown peer is not added: the result is that of a new circuit, with all counters at zero. It is closed,
+    /// unless the node remembers it as cut off. <see cref="FindPeer"/> tells whether a peer is known.
     /// </remarks>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
     public CircuitStats GetStats(PeerId peer) => GateForQuery(peer).Stats();
 
     /// <summary>
-    /// Returns the state of one circuit. An unknown peer is not added, and the result is that of a new circuit.
+    /// Returns the state of one circuit. An unknown peer is not added: see <see cref="GetStats(PeerId)"/>.
     /// </summary>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>

@@ -546,6 +546,7 @@ public sealed record Circuit
                 IsSessionSilent = before.IsSessionSilent,
                 OpenedBy = before.OpenedBy,
                 FailedProbes = before.FailedProbes,
+                AllowsEarlyProbes = before.AllowsEarlyProbes,
                 Deadline = before.State == CircuitState.Open ? before.Deadline : now,
             };
     }
@@ -560,7 +561,10 @@ public sealed record Circuit
         if (State == CircuitState.Closed || Mode != CircuitMode.Automatic)
             return null;
         var left = State == CircuitState.Open && Deadline > now ? Deadline.Value - now : TimeSpan.Zero;
-        return new(left, BackoffExponent, TripCause, LastFailure, IsSessionSilent);
+        return new(left, BackoffExponent, TripCause, LastFailure, IsSessionSilent)
+        {
+            AllowsEarlyProbes = AllowsEarlyProbes,
+        };
     }
 
     /// <summary>
@@ -581,6 +585,7 @@ public sealed record Circuit
             LastFailure = remembered.LastFailure,
             IsSessionSilent = remembered.IsSessionSilent,
             OpenedBy = remembered.IsSessionSilent ? OutcomeSource.Session : null,
+            AllowsEarlyProbes = remembered.AllowsEarlyProbes,
             EnteredAt = now,
             GenerationBegan = now,
             QuietSince = now,
@@ -777,4 +782,8 @@ public readonly record struct FailureRuns(int Calls, int Session, int Bulk = 0)
 /// <param name="IsSessionSilent">Whether a failure of the peer's session opened the circuit.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RememberedCircuit(
-    TimeSpan Left, int BackoffExponent, TransitionCause TripCause, FailureCause LastFailure, bool IsSessionSilent);
+    TimeSpan Left, int BackoffExponent, TransitionCause TripCause, FailureCause LastFailure, bool IsSessionSilent)
+{
+    /// <summary>Whether calls without an answer opened the circuit, so that calls may probe it early.</summary>
+    internal bool AllowsEarlyProbes { get; init; }
+}
