@@ -32,6 +32,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     private readonly EarlyPeers _early;
     private readonly AbsentMembers _absent;
     private readonly Successors _successors;
+    private bool _hasWarnedOfReplacing;
 
     /// <summary>Returns the props of the actor.</summary>
     public static Props Props(PeerCircuits circuits, ClusterSensorOptions options) =>
@@ -346,8 +347,17 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     {
         if (!_options.DeclaresMembers || !_table.IsMember)
             return;
-        var epoch = (_circuits.GetQuorum().Membership?.Epoch ?? 0) + 1;
+        var before = _circuits.GetQuorum().Membership?.Epoch;
+        if (before != _circuits.Cluster.DeclaredEpoch && !_hasWarnedOfReplacing)
+        {
+            _hasWarnedOfReplacing = true;
+            _log.Warning(
+                "The nodes of the cluster replace the members that you have declared, so even a node that runs alone "
+                + "has a quorum. To keep your list, set ClusterSensorOptions.DeclaresMembers to false");
+        }
+        var epoch = (before ?? 0) + 1;
         _circuits.SetMembership(epoch, _table.Members);
+        _circuits.Cluster.DeclaredEpoch = epoch;
         _log.Info("Members of epoch {Epoch}: {Members}", epoch, string.Join(", ", _table.Members));
     }
 
