@@ -99,6 +99,20 @@ public sealed class InterceptorTests : HttpTest, IDisposable
 
     [Theory]
     [MemberData(nameof(Kinds))]
+    [Trait("Decision", "D19")]
+    public async Task On_a_node_with_members_any_kind_of_call_creates_the_circuit_of_a_service(Kind kind)
+    {
+        Circuits.SetMembership(1, [Circuits.Self]);
+        var echo = Intercepted();
+
+        await CallAsync(echo, kind, "Unavailable");
+        await CallAsync(echo, kind, "Unavailable");
+
+        Assert.Equal("Unavailable CircuitOpenException", await CallAsync(echo, kind));
+    }
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
     public async Task Unavailable_opens_the_circuit_and_the_next_call_is_refused_without_being_sent(Kind kind)
     {
         var echo = Intercepted();
