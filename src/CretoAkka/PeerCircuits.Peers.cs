@@ -43,7 +43,8 @@ public sealed partial class PeerCircuits
                     ? $"Peer '{peer}' is an actor of this node: remove it first."
                     : $"Peer '{peer}' has connections of the application: remove it first.",
                 nameof(peer));
-        gate.Peer.ChangeRole(role => adds || role.IsAdded ? role with { IsAdded = true, AddedAddress = address } : role);
+        if (adds || gate.Peer.Role.IsAdded)
+            _peers.ChangeRole(gate, role => role with { IsAdded = true, AddedAddress = address });
         _peers.Move(gate, address);
     }
 

@@ -38,7 +38,7 @@ public sealed partial class PeerCircuits
     public bool UpdateSettings(PeerId peer, PeerSettings settings)
     {
         ArgumentNullException.ThrowIfNull(settings);
-        return _peers.UpdateSettings(peer, settings);
+        return _peers.Updates.UpdateSettings(peer, settings);
     }
 
     /// <summary>
@@ -57,7 +57,7 @@ public sealed partial class PeerCircuits
     public bool UpdateSettings(PeerSettings settings)
     {
         ArgumentNullException.ThrowIfNull(settings);
-        return _peers.UpdateSettings(settings);
+        return _peers.Updates.UpdateSettings(settings);
     }
 
     /// <summary>
@@ -88,7 +88,7 @@ public sealed partial class PeerCircuits
         {
             var before = Settings;
             var isChanged = Replace(ListedNode.KeepName(_system, settings));
-            _peers.Warnings.OfUnusedTimeout(before, settings);
+            _peers.Updates.Warnings.OfUnusedTimeout(before, settings);
             return isChanged;
         }
     }
@@ -128,7 +128,7 @@ public sealed partial class PeerCircuits
             throw new CretoConfigurationException(refused);
         if (MembershipOf(settings) is { } membership)
             Declare(membership);
-        _peers.ReplaceSettings(settings);
+        _peers.Updates.ReplaceSettings(settings);
         _log.Warning("Settings changed: {Changes}", string.Join(", ", changes));
         return true;
     }

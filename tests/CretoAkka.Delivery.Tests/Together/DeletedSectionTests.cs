@@ -147,8 +147,8 @@ public sealed class DeletedSectionTests : ThreeMembers
         Assert.Equal(address is null ? null : VirtualNode.AddressOf(address), X?.Address);
     }
 
-    private void List(PeerId peer, PeerSettings section) =>
-        A.Circuits.UpdateSettings(A.Circuits.Settings with { Peers = A.Circuits.Settings.Peers.SetItem(peer, section) });
+    private void List(PeerId peer, PeerSettings section) => A.Circuits.UpdateSettings(
+        A.Circuits.Settings with { Peers = A.Circuits.Settings.Peers.SetItem(peer, section) });
 
     private void Delete(PeerId peer) =>
         A.Circuits.UpdateSettings(A.Circuits.Settings with { Peers = A.Circuits.Settings.Peers.Remove(peer) });

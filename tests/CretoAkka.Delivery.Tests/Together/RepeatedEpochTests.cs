@@ -48,7 +48,7 @@ public sealed class RepeatedEpochTests : ThreeMembers
     {
         foreach (var voters in new[] { "abcd", "abc" })
         {
-            var addresses = voters.ToDictionary(name => new PeerId($"{name}"), name => VirtualNode.AddressOf($"{name}"));
+            var addresses = voters.Select(name => $"{name}").ToDictionary(name => (PeerId)name, VirtualNode.AddressOf);
 
             new RaftPeers(A.Circuits).OnConfiguration(addresses, [.. addresses.Keys]);
 

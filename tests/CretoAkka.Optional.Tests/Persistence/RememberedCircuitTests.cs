@@ -14,7 +14,7 @@ public sealed class RememberedCircuitTests : RestartTest
     [Theory]
     [InlineData(HttpStatusCode.ServiceUnavailable, true)]
     [InlineData(HttpStatusCode.InternalServerError, false)]
-    public async Task The_circuit_shows_as_open_and_probes_early_if_it_did_so_before(HttpStatusCode status, bool isEarly)
+    public async Task It_shows_as_open_and_probes_early_if_it_did_so_before(HttpStatusCode status, bool isEarly)
     {
         using (var first = Start())
         {

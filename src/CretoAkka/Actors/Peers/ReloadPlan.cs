@@ -3,7 +3,7 @@ using CretoAkka.Gates;
 
 namespace CretoAkka.Peers;
 
-/// <summary>Decides what new settings mean for the peers of a node. <see cref="PeerTable"/> carries that out.</summary>
+/// <summary>Decides what new settings mean for the peers of a node. Pure.</summary>
 internal static class ReloadPlan
 {
     /// <summary>Returns the changes, in the order in which to apply them.</summary>

@@ -1,6 +1,6 @@
 namespace CretoAkka.Gates;
 
-/// <summary>Who holds a peer, and how it was used. What the peer is to this node follows from that. Immutable.</summary>
+/// <summary>Who holds a peer, and how it was used. These facts decide what the peer is. Immutable.</summary>
 /// <remarks>
 /// The cluster sensor holds its peers as the application does, by adding them. Whether a peer is a member is not stored
 /// here, because each epoch can change it.
@@ -30,7 +30,7 @@ internal sealed record PeerRole
     /// <summary>Whether the peer got settings in code, which a reload leaves alone.</summary>
     public bool HasOwnSettings { get; init; }
 
-    /// <summary>Whether the application has called the peer, reported an outcome, or created it by another use.</summary>
+    /// <summary>Whether the application has called the peer, reported an outcome, or created it by a use.</summary>
     public bool WasCalled { get; init; }
 
     /// <summary>Whether this node has admitted the peer's messages.</summary>

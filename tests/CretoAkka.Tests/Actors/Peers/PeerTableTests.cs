@@ -90,6 +90,6 @@ public sealed class PeerTableTests : IDisposable
     {
         var settings = _table.Settings;
         var listed = peers.Select(peer => KeyValuePair.Create(new PeerId(peer), settings.Default));
-        _table.ReplaceSettings(settings with { Peers = settings.Peers.Clear().AddRange(listed) });
+        _table.Updates.ReplaceSettings(settings with { Peers = settings.Peers.Clear().AddRange(listed) });
     }
 }
