@@ -5,6 +5,7 @@ using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
 using CretoAkka.References;
+using CretoAkka.Sessions.Inbound;
 using static Akka.Actor.FSMBase;
 
 namespace CretoAkka.Circuits;
@@ -47,6 +48,7 @@ internal readonly struct Subscriptions(ICircuitView view, PayloadCodec codec, IA
     /// <summary>Notifies every subscriber of a transition.</summary>
     public void Publish(CircuitState from, CircuitState to)
     {
+        using var source = FairMailbox.From(view.Peer.Id, view);
         foreach (var subscriber in view.Peer.Subscribers)
             subscriber.Tell(new Transition<CircuitState>(PeerRef.Of(view, codec), from, to));
     }

@@ -20,6 +20,9 @@ internal interface ICircuitView
     /// <summary>The 99th percentile of the peer's latencies. Zero without samples.</summary>
     TimeSpan P99 { get; }
 
+    /// <inheritdoc cref="CircuitGate.IsClient"/>
+    bool IsClient { get; }
+
     /// <inheritdoc cref="CircuitGate.IsRetired"/>
     bool IsRetired { get; }
 

@@ -134,7 +134,8 @@ internal sealed class TargetDispatcher(
     private void Tell(IActorRef recipient, object message, IActorRef sender)
     {
         node.Recipients.Add(recipient);
-        recipient.Tell(message, sender);
+        using (FairMailbox.From(view.Peer.Id, view))
+            recipient.Tell(message, sender);
     }
 
     private void RefuseReply(object reply) =>

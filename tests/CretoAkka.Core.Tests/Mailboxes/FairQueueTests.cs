@@ -1,0 +1,85 @@
+using CretoAkka.Core.Mailboxes;
+
+namespace CretoAkka.Core.Tests.Mailboxes;
+
+/// <summary>A message is the name of its sender, and takes the actor 50 ms unless a test says otherwise.</summary>
+[Trait("Decision", "D28")]
+public sealed class FairQueueTests
+{
+    private readonly FairQueue<char> _queue = new();
+    private TimeSpan _now;
+
+    [Fact]
+    public void Others_pass_a_peer_once_it_has_waited_for_itself_for_more_than_200_ms_and_then_take_turns_with_it()
+    {
+        Add("aaaaaaaabcb");
+
+        Assert.Equal("aaaaaabacab", Take());
+    }
+
+    [Theory]
+    [InlineData(60_000)]
+    [InlineData(-60_000)]
+    public void A_few_stalls_or_jumps_of_the_clock_make_no_backlog(int cost)
+    {
+        Add("aaaaab");
+
+        Assert.Equal("aaaaab", Take(cost: cost));
+    }
+
+    [Fact]
+    public void Clients_share_one_lane()
+    {
+        Add("12345678a9");
+
+        Assert.Equal("123456a789", Take());
+    }
+
+    [Fact]
+    public void A_client_that_becomes_a_member_leaves_the_backlog_of_the_clients_and_keeps_its_own_order()
+    {
+        Add("1111111111");
+        _queue.Enqueue('x', "m", isClient: true);
+        Assert.Equal("111111", Take(6));
+
+        _queue.Enqueue('y', "m", isClient: false);
+
+        Assert.Equal(2, _queue.CountOf("m"));
+        Assert.Equal("x1y111", Take());
+    }
+
+    [Fact]
+    public void A_member_that_becomes_a_client_keeps_its_order()
+    {
+        Add("aaaaaaaa");
+
+        _queue.Enqueue('x', "a", isClient: true);
+
+        Assert.Equal("aaaaaaaax", Take());
+    }
+
+    [Fact]
+    public void Forgetting_idle_senders_spares_those_whose_messages_wait()
+    {
+        Add("aaaaaaaa");
+        for (var i = 0; i < 1000; i++)
+            _queue.Enqueue('1', $"client-{i}", isClient: true);
+
+        Assert.Equal((8, 1), (_queue.CountOf("a"), _queue.CountOf("client-0")));
+    }
+
+    // A digit is a client.
+    private void Add(string senders)
+    {
+        foreach (var sender in senders)
+            _queue.Enqueue(sender, $"{sender}", char.IsDigit(sender));
+    }
+
+    private string Take(int count = int.MaxValue, int cost = 50)
+    {
+        var taken = "";
+        for (; taken.Length < count && _queue.TryDequeue(_now, out var next); _now += TimeSpan.FromMilliseconds(cost))
+            taken += next;
+        return taken;
+    }
+}
