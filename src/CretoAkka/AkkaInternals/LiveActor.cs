@@ -4,7 +4,7 @@ using Akka.Dispatch;
 using Akka.Dispatch.SysMsg;
 using Akka.Routing;
 using Akka.Util;
-using CretoAkka.Core.Streams;
+using CretoAkka.Core.Mailboxes;
 
 namespace CretoAkka.AkkaInternals;
 

@@ -1,4 +1,5 @@
 using CretoAkka.Core.Links;
+using CretoAkka.Core.Mailboxes;
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Core.Streams;

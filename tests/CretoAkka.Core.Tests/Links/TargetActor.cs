@@ -1,4 +1,4 @@
-using CretoAkka.Core.Streams;
+using CretoAkka.Core.Mailboxes;
 
 namespace CretoAkka.Core.Tests.Links;
 

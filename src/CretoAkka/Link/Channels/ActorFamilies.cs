@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Routing;
 using CretoAkka.AkkaInternals;
-using CretoAkka.Core.Streams;
+using CretoAkka.Core.Mailboxes;
 
 namespace CretoAkka.Channels;
 

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Routing;
 using CretoAkka.AkkaInternals;
-using CretoAkka.Core.Streams;
+using CretoAkka.Core.Mailboxes;
 using CretoAkka.Payloads;
 
 namespace CretoAkka.Channels;

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using CretoAkka.AkkaInternals;
+using CretoAkka.Core.Mailboxes;
 using CretoAkka.Core.Sessions;
-using CretoAkka.Core.Streams;
 
 namespace CretoAkka.Sessions.Inbound;
 

@@ -1,6 +1,6 @@
 using CretoAkka.Core.Sessions;
 
-namespace CretoAkka.Core.Streams;
+namespace CretoAkka.Core.Mailboxes;
 
 /// <summary>
 /// Decides from readings of a target actor's mailbox whether a peer must pause sending, and whether the target is
@@ -31,11 +31,7 @@ internal sealed class MailboxMonitor(SessionPolicy policy, TimeSpan stuckTimeout
     private static readonly TimeSpan FullInterval = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan StuckInterval = TimeSpan.FromMilliseconds(250);
 
-    // The peer's frames that are still in the mailbox. A frame has left the mailbox once _dequeued reaches the frame's
-    // Position.
-    private readonly Queue<(long Position, long Bytes, TimeSpan At)> _frames = [];
-    private long _waitingBytes;
-    private long _dequeued;
+    private readonly MailboxShare _share = new();
     private (TimeSpan Ends, long Current, long Previous) _dequeuedBytes;
     private MailboxReading _last;
     private TimeSpan _readAt;
@@ -65,45 +61,28 @@ internal sealed class MailboxMonitor(SessionPolicy policy, TimeSpan stuckTimeout
         _withoutProgress = isWaiting
             ? _withoutProgress + Times.Min(now - _readAt, stuckTimeout / MinReadings)
             : TimeSpan.Zero;
-        _dequeued += (reading.Taken - _last.Taken) & int.MaxValue;
         (_last, _readAt) = (reading, now);
-        if (added.Messages > 0)
-        {
-            // A window is limited in messages as well as bytes, so each small message counts for at least its share of
-            // the byte limit.
-            var bytes = Math.Max(added.Bytes, (long)added.Messages * policy.WindowBytes / policy.WindowMessages);
-            _frames.Enqueue((_dequeued + reading.Waiting, bytes, now));
-            _waitingBytes += bytes;
-        }
-        RemoveDequeued(now);
+        // A window is limited in messages as well as bytes, so each small message counts for at least its share of the
+        // byte limit.
+        added.Bytes = Math.Max(added.Bytes, (long)added.Messages * policy.WindowBytes / policy.WindowMessages);
+        CountDequeued(_share.Update(reading, added, now), now);
         State = _withoutProgress >= stuckTimeout ? MailboxState.Stuck
             : IsFull(now) ? MailboxState.Full
             : MailboxState.Normal;
     }
 
-    private void RemoveDequeued(TimeSpan now)
+    private void CountDequeued(long bytes, TimeSpan now)
     {
         if (now >= _dequeuedBytes.Ends)
             _dequeuedBytes = (now + RatePeriod, 0, now < _dequeuedBytes.Ends + RatePeriod ? _dequeuedBytes.Current : 0);
-        while (_frames.TryPeek(out var oldest) && (oldest.Position <= _dequeued || _last.Waiting == 0))
-        {
-            _waitingBytes -= _frames.Dequeue().Bytes;
-            _dequeuedBytes.Current += oldest.Bytes;
-        }
+        _dequeuedBytes.Current += bytes;
     }
 
     private bool IsFull(TimeSpan now)
     {
         var limit = Math.Max(policy.WindowBytes, _dequeuedBytes.Current + _dequeuedBytes.Previous);
         return State == MailboxState.Normal
-            ? _waitingBytes >= limit && now - _frames.Peek().At >= MinWait
-            : _waitingBytes > limit / 2;
+            ? _share.Bytes >= limit && now - _share.OldestAt >= MinWait
+            : _share.Bytes > limit / 2;
     }
 }
-
-/// <summary>A snapshot of a mailbox's counters.</summary>
-/// <param name="Taken">
-/// The number of messages that the actor has dequeued. It wraps around to 0 after <see cref="int.MaxValue"/>.
-/// </param>
-/// <param name="Waiting">The number of messages in the mailbox.</param>
-internal readonly record struct MailboxReading(int Taken, int Waiting);

@@ -1,8 +1,8 @@
+using CretoAkka.Core.Mailboxes;
 using CretoAkka.Core.Sessions;
-using CretoAkka.Core.Streams;
 using static CretoAkka.Core.Sessions.MailboxState;
 
-namespace CretoAkka.Core.Tests.Streams;
+namespace CretoAkka.Core.Tests.Mailboxes;
 
 /// <summary>
 /// A window of 1000 bytes or 100 messages, and a target that is stuck after 8 seconds. Times are in milliseconds.
