@@ -17,8 +17,16 @@ namespace CretoAkka.Core.Mailboxes;
 /// <param name="stuckTimeout">
 /// How long the target may leave waiting messages in its mailbox without dequeuing any, before it counts as stuck.
 /// </param>
-internal sealed class MailboxMonitor(SessionPolicy policy, TimeSpan stuckTimeout)
+/// <param name="mayReorder">
+/// Whether the peer's messages may pass others unnoticed, as in a priority mailbox. Only those that must still be
+/// waiting in any order then count towards the limit.
+/// </param>
+internal sealed class MailboxMonitor(SessionPolicy policy, TimeSpan stuckTimeout, bool mayReorder = false)
 {
+    // Several peers can fill a priority mailbox together, although each alone would be served in time. So the messages
+    // that may be waiting have a limit too. It is high, because it can hold a peer back for the backlog of others.
+    private const long MaxUncertainBytes = 64 * 1024 * 1024;
+
     // It takes at least this many readings without progress to declare the target stuck, because the time between two
     // readings counts for at most stuckTimeout / MinReadings. One pause of the whole process therefore cannot make the
     // target look stuck.
@@ -31,13 +39,17 @@ internal sealed class MailboxMonitor(SessionPolicy policy, TimeSpan stuckTimeout
     private static readonly TimeSpan FullInterval = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan StuckInterval = TimeSpan.FromMilliseconds(250);
 
-    private readonly MailboxShare _share = new();
+    private readonly MailboxShare _inOrder = new();
+    private readonly MailboxShare _certain = new(isServedFirst: true);
     private (TimeSpan Ends, long Current, long Previous) _dequeuedBytes;
     private MailboxReading _last;
     private TimeSpan _readAt;
     private TimeSpan _withoutProgress;
 
     public MailboxState State { get; private set; }
+
+    /// <summary>The peer's messages in the mailbox.</summary>
+    public MailboxShare Share => mayReorder ? _certain : _inOrder;
 
     /// <summary>
     /// When to call <see cref="Update"/> again. Null if no reading is needed before the next frame arrives.
@@ -65,7 +77,8 @@ internal sealed class MailboxMonitor(SessionPolicy policy, TimeSpan stuckTimeout
         // A window is limited in messages as well as bytes, so each small message counts for at least its share of the
         // byte limit.
         added.Bytes = Math.Max(added.Bytes, (long)added.Messages * policy.WindowBytes / policy.WindowMessages);
-        CountDequeued(_share.Update(reading, added, now), now);
+        var (leftInOrder, leftIfFirst) = (_inOrder.Update(reading, added, now), _certain.Update(reading, added, now));
+        CountDequeued(mayReorder ? leftIfFirst : leftInOrder, now);
         State = _withoutProgress >= stuckTimeout ? MailboxState.Stuck
             : IsFull(now) ? MailboxState.Full
             : MailboxState.Normal;
@@ -81,8 +94,10 @@ internal sealed class MailboxMonitor(SessionPolicy policy, TimeSpan stuckTimeout
     private bool IsFull(TimeSpan now)
     {
         var limit = Math.Max(policy.WindowBytes, _dequeuedBytes.Current + _dequeuedBytes.Previous);
-        return State == MailboxState.Normal
-            ? _share.Bytes >= limit && now - _share.OldestAt >= MinWait
-            : _share.Bytes > limit / 2;
+        return Reaches(Share, limit, now) || (mayReorder && Reaches(_inOrder, Math.Max(limit, MaxUncertainBytes), now));
     }
+
+    private bool Reaches(MailboxShare share, long limit, TimeSpan now) => State == MailboxState.Normal
+        ? share.Bytes >= limit && now - share.OldestAt >= MinWait
+        : share.Bytes > limit / 2;
 }

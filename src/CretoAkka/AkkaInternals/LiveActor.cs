@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Dispatch;
+using Akka.Dispatch.MessageQueues;
 using Akka.Dispatch.SysMsg;
 using Akka.Routing;
 using Akka.Util;
@@ -20,6 +21,9 @@ internal sealed class LiveActor
 
     private LiveActor(IActorRef actor, ActorCell cell, Mailbox mailbox) =>
         (_actor, _cell, _mailbox) = (actor, cell, mailbox);
+
+    /// <summary>The queue of the actor's mailbox.</summary>
+    public IMessageQueue Queue => _mailbox.MessageQueue;
 
     /// <summary>Returns whether an actor is known to have stopped.</summary>
     public static bool HasStopped(IActorRef actor) => actor is InternalActorRefBase { IsTerminated: true };

@@ -10,8 +10,10 @@ namespace CretoAkka.Core.Tests.Mailboxes;
 [Trait("Decision", "D28")]
 public sealed class MailboxMonitorTests
 {
-    private readonly MailboxMonitor _monitor =
-        new(SessionPolicy.Default with { WindowBytes = 1000, WindowMessages = 100 }, TimeSpan.FromSeconds(8));
+    private static readonly SessionPolicy Policy =
+        SessionPolicy.Default with { WindowBytes = 1000, WindowMessages = 100 };
+
+    private MailboxMonitor _monitor = new(Policy, TimeSpan.FromSeconds(8));
     private int _taken;
     private int _waiting;
 
@@ -161,6 +163,33 @@ public sealed class MailboxMonitorTests
 
         Assert.Equal(TimeSpan.FromMilliseconds(8000), _monitor.NextReading);
         Assert.Equal(Stuck, Read(at: 8000));
+    }
+
+    [Theory]
+    [InlineData(false, 1000, true)]
+    [InlineData(true, 1000, false)]
+    [InlineData(true, 64 << 20, true)]
+    public void A_message_that_may_have_passed_the_backlog_of_others_counts_only_towards_a_high_limit(
+        bool mayReorder, int bytes, bool isFull)
+    {
+        (_monitor, _waiting) = (new(Policy, TimeSpan.FromSeconds(8), mayReorder), 500);
+        Add(1, bytes, at: 0);
+
+        Read(at: 10, takes: 1);
+
+        Assert.Equal(isFull ? Full : Normal, Read(at: 1100));
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1, true)]
+    public void A_mailbox_that_counts_the_messages_of_the_peer_is_believed(int ofPeer, bool isFull)
+    {
+        _monitor.Update(new(Taken: 0, Waiting: 500, OfPeer: 1), (1, 1000), TimeSpan.Zero);
+
+        _monitor.Update(new(Taken: ofPeer == 0 ? 1 : 600, Waiting: 499, ofPeer), default, TimeSpan.FromSeconds(1));
+
+        Assert.Equal(isFull ? Full : Normal, _monitor.State);
     }
 
     private MailboxState Add(int messages, int bytes, int at)

@@ -271,7 +271,7 @@ internal sealed class InboundSession(
         peer.Counters.AddReceivedBytes(frame.PayloadBytes());
         var inbox = _sessions.Active!.Inbox ??= frame.Position is null
             ? new UnorderedInbox(node, policy, frame.Nonce, _sessions.FirstDelivery)
-            : new OrderedInbox(node, policy, frame.Nonce, _sessions.FirstDelivery);
+            : new OrderedInbox(peer, node, policy, frame.Nonce, _sessions.FirstDelivery);
         if (inbox.CanRead(frame))
             return inbox.Deliver(frame, dispatcher, Timeout, now);
         anomalies.Increment(SessionAnomaly.UnknownMessage);

@@ -3,6 +3,7 @@ using CretoAkka.AkkaInternals;
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Core.Streams;
+using CretoAkka.Gates;
 using CretoAkka.Payloads;
 using CretoAkka.References;
 using static CretoAkka.Sessions.SessionProtocol;
@@ -33,13 +34,14 @@ internal sealed class OrderedInbox : Inbox
     private TimeSpan? _targetMissingSince;
     private long _nextDelivery;
 
-    public OrderedInbox(NodeContext node, SessionPolicy policy, ulong nonce, long firstDelivery)
+    public OrderedInbox(Peer peer, NodeContext node, SessionPolicy policy, ulong nonce, long firstDelivery)
         : base(node, policy)
     {
         _node = node;
         _nextDelivery = firstDelivery;
         _receiver = new(policy, nonce, node.Incarnation, NeedsConfirmation ? node.Deliveries : null);
-        _watch = node.Settings.Session.StuckTimeout > TimeSpan.Zero && !NeedsConfirmation ? new(node, policy) : null;
+        if (node.Settings.Session.StuckTimeout > TimeSpan.Zero && !NeedsConfirmation)
+            _watch = new(peer, node, policy);
     }
 
     public override long NextDelivery => _nextDelivery;

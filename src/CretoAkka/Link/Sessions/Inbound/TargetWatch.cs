@@ -2,6 +2,7 @@ using Akka.Actor;
 using CretoAkka.AkkaInternals;
 using CretoAkka.Core.Mailboxes;
 using CretoAkka.Core.Sessions;
+using CretoAkka.Gates;
 
 namespace CretoAkka.Sessions.Inbound;
 
@@ -9,7 +10,7 @@ namespace CretoAkka.Sessions.Inbound;
 /// Samples the mailbox of a session's target actor, and passes the samples to a <see cref="MailboxMonitor"/>. Not
 /// thread-safe.
 /// </summary>
-internal sealed class TargetWatch(NodeContext node, SessionPolicy policy)
+internal sealed class TargetWatch(Peer peer, NodeContext node, SessionPolicy policy)
 {
     private IActorRef? _target;
     private LiveActor? _actor;
@@ -36,9 +37,9 @@ internal sealed class TargetWatch(NodeContext node, SessionPolicy policy)
         {
             _target = target;
             _actor = target is null ? null : LiveActor.Of(target);
-            _monitor = _actor is null ? null : new(policy, node.Settings.Session.StuckTimeout);
+            _monitor = _actor is null ? null : new(policy, node.Settings.Session.StuckTimeout, _actor.MayReorder);
         }
-        _monitor?.Update(_actor!.ReadMailbox(), _added, now);
+        _monitor?.Update(_actor!.ReadMailbox(peer.Id), _added, now);
         _added = default;
         if (State == MailboxState.Stuck && before != State)
         {
