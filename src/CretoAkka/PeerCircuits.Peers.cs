@@ -216,6 +216,7 @@ public sealed partial class PeerCircuits
             Reach = gate.Reach,
             IsClient = gate.IsClient,
             IsActor = gate.Peer.OwnTransport is { CarriesSessions: false },
+            IsFlooding = gate.Peer.IsFlooding(gate.Now),
             Via = gate.Via,
             Address = gate.Peer.Address ?? gate.Peer.OwnTransport?.Target,
             NeedsRestart = gate.Peer.Quarantine != RemoteQuarantine.None,

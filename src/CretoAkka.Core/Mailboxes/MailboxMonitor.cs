@@ -42,6 +42,7 @@ internal sealed class MailboxMonitor(SessionPolicy policy, TimeSpan stuckTimeout
     private readonly MailboxShare _inOrder = new();
     private readonly MailboxShare _certain = new(isServedFirst: true);
     private (TimeSpan Ends, long Current, long Previous) _dequeuedBytes;
+    private FloodDetector _flood;
     private MailboxReading _last;
     private TimeSpan _readAt;
     private TimeSpan _withoutProgress;
@@ -50,6 +51,9 @@ internal sealed class MailboxMonitor(SessionPolicy policy, TimeSpan stuckTimeout
 
     /// <summary>The peer's messages in the mailbox.</summary>
     public MailboxShare Share => mayReorder ? _certain : _inOrder;
+
+    /// <summary>Whether the target works, but the peer keeps its mailbox full and does not pause.</summary>
+    public bool IsFlooded => _flood.IsFlooding;
 
     /// <summary>
     /// When to call <see cref="Update"/> again. Null if no reading is needed before the next frame arrives.
@@ -62,6 +66,10 @@ internal sealed class MailboxMonitor(SessionPolicy policy, TimeSpan stuckTimeout
             _readAt + Times.Min(stuckTimeout - _withoutProgress, stuckTimeout / MinReadings),
         _ => null,
     };
+
+    // A victim's messages pile up too, behind those of another peer. But the target could keep up with the victim
+    // alone, and its messages are not the bulk of the backlog.
+    private bool IsOwnBacklog => _certain.Bytes > policy.WindowBytes / 2 || 3L * Share.Messages >= 2L * _last.Waiting;
 
     /// <summary>Updates <c>State</c> from a new reading of the target actor's mailbox.</summary>
     /// <param name="reading">The mailbox's current counters.</param>
@@ -82,6 +90,10 @@ internal sealed class MailboxMonitor(SessionPolicy policy, TimeSpan stuckTimeout
         State = _withoutProgress >= stuckTimeout ? MailboxState.Stuck
             : IsFull(now) ? MailboxState.Full
             : MailboxState.Normal;
+        if (State == MailboxState.Full && IsOwnBacklog)
+            _flood.Update(added.Messages, Share.Bytes, now);
+        else
+            _flood = default;
     }
 
     private void CountDequeued(long bytes, TimeSpan now)

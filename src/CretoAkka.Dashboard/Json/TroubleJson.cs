@@ -70,6 +70,7 @@ internal static class Alerts
     public const string CircuitFlapping = nameof(CircuitFlapping);
     public const string LinkCut = nameof(LinkCut);
     public const string MessagesLost = nameof(MessagesLost);
+    public const string PeerFlooding = nameof(PeerFlooding);
     public const string PeerSuspected = nameof(PeerSuspected);
     public const string QueueOverflowing = nameof(QueueOverflowing);
     public const string QuorumAtRisk = nameof(QuorumAtRisk);

@@ -9,6 +9,7 @@ export const positions = {
   suspected: { word: "Suspected", tone: "suspected" },
   detoured: { word: "Detour", tone: "half" },
   losing: { word: "Messages lost", tone: "suspected" },
+  flooding: { word: "Flooding", tone: "suspected" },
   limited: { word: "Calls refused", tone: "suspected" },
   notHeard: { word: "No answer yet", tone: "idle" },
   silent: { word: "No answer", tone: "suspected" },
@@ -29,6 +30,7 @@ export function positionOf(circuit) {
   if (circuit.state === "Open") return positions.open;
   if (circuit.state === "HalfOpen") return positions.half;
   if (circuit.suspected) return positions.suspected;
+  if (circuit.trouble?.alert === "PeerFlooding") return positions.flooding;
   if (circuit.lately?.overLimit) return positions.limited;
   if (circuit.via) return positions.detoured;
   if (circuit.reach === "NotHeard") return positions.notHeard;

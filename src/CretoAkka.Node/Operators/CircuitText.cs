@@ -98,6 +98,7 @@ internal static class CircuitText
         { State: "HalfOpen" } => "Half-open",
         { State: not "Closed" } => circuit.State,
         { Suspected: true } => "Suspected",
+        { Trouble.Alert: "PeerFlooding" } => "Flooding",
         { Lately.OverLimit: > 0 and var refused } => Text($"Calls refused: {refused}"),
         { Via: { } carrier } => $"Detour via {carrier}",
         { Reach: "NotHeard" } => "No answer yet",

@@ -69,6 +69,9 @@ public sealed record PeerReport(
     /// <summary>Whether the peer was added as an actor, which has no session whatever its settings say.</summary>
     internal bool IsActor { get; init; }
 
+    /// <summary>Whether the peer sends more than an actor of this node can handle.</summary>
+    internal bool IsFlooding { get; init; }
+
     /// <summary>The path on this node at which the peer's messages find no actor. It is unchecked text.</summary>
     internal string? MissingTarget { get; init; }
 

@@ -104,6 +104,27 @@ public sealed class TroublePageTests(Chromium chromium)
     }
 
     [ChromiumFact]
+    public async Task A_flooding_peer_is_trouble_although_its_circuit_is_closed()
+    {
+        using var network = new Testing.VirtualNetwork();
+        var server = network.Start("server");
+        server.System.ActorOf(SlowWorker.Props(server.Time), "slow");
+        await using var host = await DashboardHost.StartAsync(system: server.System);
+        var flooder = network.Start("node-2").Circuits;
+        flooder.AddPeer("server", "akka.tcp://server@server:1/user/slow");
+        host.Circuits.AddPeer("node-2", Testing.VirtualNode.AddressOf("node-2"));
+        network.Pass(Seconds(10), () => SlowWorker.Flood(flooder, "server"));
+
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+
+        await Expect(page.Page.Locator("#troubles li")).ToContainTextAsync("more than this node can handle", Patient);
+        await Expect(page.Page.Locator("#troubles .pill")).ToHaveTextAsync("Flooding");
+        await Expect(page.Page.Locator("#troubles a[href$='#peerflooding']")).ToBeVisibleAsync();
+        await page.PictureAsync("flooding");
+        Assert.Empty(page.Errors);
+    }
+
+    [ChromiumFact]
     public async Task A_client_that_has_ended_has_a_card_but_is_no_trouble()
     {
         using var network = new Testing.VirtualNetwork();

@@ -15,6 +15,9 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     // A node checks an idle session once in each keep-alive, and counts as silent when this many checks are missing.
     private const int SilentKeepAlives = 3;
 
+    // A flood is seen again at each reading of the mailbox, and at each frame.
+    private static readonly TimeSpan FloodShownFor = TimeSpan.FromSeconds(5);
+
     private volatile PeerSettings _settings = settings;
     private volatile string? _address = settings.Address;
     private volatile IPeerTransport? _ownTransport;
@@ -31,6 +34,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     private SendCredit? _credit;
     private DetourIntake? _intake;
     private long _candidateAt;
+    private long _floodedAt;
 
     /// <summary>The name of the peer.</summary>
     public PeerId Id => id;
@@ -104,6 +108,13 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     {
         get => new(Volatile.Read(ref _candidateAt));
         set => Volatile.Write(ref _candidateAt, value.Ticks);
+    }
+
+    /// <summary>When the peer was last seen to flood an actor of this node. Zero if it never was.</summary>
+    public TimeSpan FloodedAt
+    {
+        get => new(Volatile.Read(ref _floodedAt));
+        set => Volatile.Write(ref _floodedAt, value.Ticks);
     }
 
     /// <summary>The counters of the peer's calls and messages.</summary>
@@ -189,6 +200,9 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
         var limit = SilentKeepAlives * Times.Max(keepAlive, Origin?.KeepAlive ?? default);
         return !Times.IsWithin(Liveness.HeardAt, limit, now) && !Times.IsWithin(Liveness.LastAckAt, limit, now);
     }
+
+    /// <summary>Returns whether the peer sends more than an actor of this node can handle.</summary>
+    public bool IsFlooding(TimeSpan now) => FloodedAt is { Ticks: > 0 } at && now - at < FloodShownFor;
 
     /// <summary>Tells the circuit's actor a message that will take room in the queue without asking for it.</summary>
     public void Send(object command)

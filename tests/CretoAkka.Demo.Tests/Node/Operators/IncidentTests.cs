@@ -1,5 +1,6 @@
 using CretoAkka.Calls;
 using CretoAkka.Node.Operators;
+using CretoAkka.TestSupport.Dashboard;
 using CretoAkka.Testing;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
@@ -142,6 +143,27 @@ public sealed class IncidentTests : IAsyncLifetime
             var permits = Enumerable.Range(0, times).Select(_ => Circuits.TryAcquire("b", out var p) ? p : default);
             permits.ToList().ForEach(permit => Circuits.Complete(permit, Outcome.Success));
         }
+    }
+
+    [Fact]
+    public async Task A_flooding_peer_is_shown_as_in_trouble_until_its_flood_has_ended()
+    {
+        var a = _network.Nodes["a"];
+        a.System.ActorOf(SlowWorker.Props(a.Time), "slow");
+        var (b, c) = (_receivers[0].Circuits, _network.Nodes["c"].Circuits);
+        Array.ForEach([b, c], sender => sender.UpdatePeer("a", "akka.tcp://a@a:1/user/slow"));
+
+        _network.Pass(TimeSpan.FromSeconds(8), () =>
+        {
+            SlowWorker.Flood(b, "a");
+            c.Send("a", "vote");
+        });
+
+        var seen = await _views.ReadAsync();
+        Assert.Equal("PeerFlooding", (string?)seen.JsonOf("b")["trouble"]?["alert"]);
+        Assert.Equal(("Flooding", "Closed"), (seen.Cell("b", "state"), seen.Cell("c", "state")));
+        Assert.Contains(seen.Table, line => line.EndsWith("#peerflooding", StringComparison.Ordinal));
+        await StepAsync(messages: 0, reached: 3, alert: null);
     }
 
     private IEnumerable<string> QuorumLines() => _network.Nodes["a"].Warnings

@@ -41,6 +41,12 @@ internal sealed class TargetWatch(Peer peer, NodeContext node, SessionPolicy pol
         }
         _monitor?.Update(_actor!.ReadMailbox(peer.Id), _added, now);
         _added = default;
+        if (_monitor is { IsFlooded: true })
+        {
+            peer.FloodedAt = now;
+            var blocksOthers = _actor is { MayReorder: false, Queue: not FairMailbox };
+            node.MessageLog.Flood(peer.Id, target!.Path, _monitor.Share.Messages, blocksOthers);
+        }
         if (State == MailboxState.Stuck && before != State)
         {
             node.MessageLog.Stuck(target!.Path);
