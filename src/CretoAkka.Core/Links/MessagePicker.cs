@@ -11,7 +11,7 @@ namespace CretoAkka.Core.Links;
 /// A stream sends the messages of its class in order, replies included. But the peer may be unable to go on without a
 /// reply: its target may await the reply in a handler, or may be created only after the reply has arrived. So a reply
 /// to an Ask passes the messages before it while they are blocked. A reply to another actor does so while the target is
-/// stuck or slow to confirm.
+/// stuck or slow to confirm, or its mailbox takes no more.
 /// </para>
 /// <para>
 /// Such a reply travels in the <em>bypass</em>, which is the critical stream unless that one is blocked too. The reply
@@ -41,6 +41,10 @@ internal sealed class MessagePicker<TItem>(
     /// </summary>
     public bool IsCutOffByTarget => !IsClosed && (Mailbox == MailboxState.Stuck || HasUnconfirmed);
 
+    /// <summary>Whether the peer refuses messages, because those in its mailboxes take too much memory.</summary>
+    public bool IsAtMailboxLimit =>
+        Mailbox != MailboxState.Normal && Array.Exists(streams, static stream => stream.Deferral == Deferral.NoTarget);
+
     /// <summary>Whether this node is stopping, and so gives a stuck target all the messages that wait for it.</summary>
     public bool IsFlushing =>
         Mailbox == MailboxState.Stuck && outbox.Circuit is { IsStopping: true, Mode: CircuitMode.Automatic };
@@ -49,7 +53,7 @@ internal sealed class MessagePicker<TItem>(
 
     private bool HasUnconfirmed => Array.Exists(streams, static stream => stream.HasUnconfirmed);
 
-    private bool MayAwaitActor => IsCutOffByTarget || outbox.Circuit.Target.IsSlow;
+    private bool MayAwaitActor => IsCutOffByTarget || outbox.Circuit.Target.IsSlow || IsAtMailboxLimit;
 
     private bool MayProbeWithBulk => outbox.Circuit.NeedsProbeMessage || outbox.Circuit.SendsFreely;
 
@@ -67,8 +71,9 @@ internal sealed class MessagePicker<TItem>(
         foreach (var stream in streams)
         {
             isBlocked |= IsBlocked(stream) || (stream.Class == MessageClass.Bulk && !IsClosed);
-            if (isBlocked && stream != Bypass && !CanFinishPartial(stream))
-                outbox.Withdraw(stream.Withdraw(MayChangeStreams), now);
+            if (!isBlocked || stream == Bypass || CanFinishPartial(stream))
+                continue;
+            outbox.Withdraw(stream.Withdraw(stream.IsAtRest && IsAtMailboxLimit ? IsReply : MayChangeStreams), now);
         }
         // If all streams wait for the target, the lowest makes way. The receiver has discarded its messages.
         if (Bypass is null && streams[^1].IsAtRest && Array.Exists(streams, HasReplyToAsk))
@@ -83,6 +88,10 @@ internal sealed class MessagePicker<TItem>(
     // An Ask ignores a second reply, but an actor would get both.
     private bool MayChangeStreams(Pending<TItem> message, bool isWhollySent) =>
         message.Reply == ReplyKind.ToAsk || (message.Reply == ReplyKind.ToActor && MayAwaitActor && !isWhollySent);
+
+    // A stream at rest has learned that the receiver has discarded all its messages. If a reply to an actor stayed
+    // among them, a target that waits for that actor would never make room for it.
+    private static bool IsReply(Pending<TItem> message, bool isWhollySent) => message.Reply != ReplyKind.None;
 
     private bool HasReplyToAsk(OutboundStream<TItem> stream) =>
         Queue.FirstReply(stream.Class, includesActors: false) is not null;

@@ -507,7 +507,7 @@ internal sealed class OrderedFrameBuilder<TItem> : FrameBuilder<TItem>
         if (!Times.IsDue(stream.ReportDeferralAt, now))
             return;
         stream.ReportDeferralAt = null;
-        Outbox.Transport.Deferred(stream.Deferral);
+        Outbox.Transport.Deferred(_picker.IsAtMailboxLimit ? Deferral.NoRoom : stream.Deferral);
     }
 
     private void Settle(Segment<TItem> segment, DeliveryStatus status)

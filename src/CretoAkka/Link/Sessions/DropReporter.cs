@@ -207,7 +207,7 @@ internal sealed class DropReporter(Peer peer, NodeContext node)
         why == Deferral.NoTarget
             ? $"It has no actor at {target} yet. If none is there within creto.session.delivery-timeout, they are"
                 + " dropped."
-            : "It has no room for more unfinished or unconfirmed messages (creto.circuit-breaker.fallback"
+            : "It has no room for more unfinished, unconfirmed or unhandled messages (creto.circuit-breaker.fallback"
                 + ".max-total-bytes there).");
 
     private static string NameOf(object payload) => TypeNames.Of(payload.GetType());

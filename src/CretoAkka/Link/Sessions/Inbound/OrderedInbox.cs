@@ -33,6 +33,7 @@ internal sealed class OrderedInbox : Inbox
     private IActorRef? _confirmer; // The target that got the latest delivery to confirm.
     private TimeSpan? _targetMissingSince;
     private long _nextDelivery;
+    private bool _isAtLimit;
 
     public OrderedInbox(Peer peer, NodeContext node, SessionPolicy policy, ulong nonce, long firstDelivery)
         : base(node, policy)
@@ -95,8 +96,12 @@ internal sealed class OrderedInbox : Inbox
             joiner?.Close();
     }
 
-    protected override Acknowledgement OnAckDue(TimeSpan now) =>
-        _receiver.CreateAck(now) with { Mailbox = _watch?.State ?? MailboxState.Normal };
+    protected override Acknowledgement OnAckDue(TimeSpan now)
+    {
+        var state = _watch?.State ?? MailboxState.Normal;
+        var isFull = _isAtLimit && state == MailboxState.Normal;
+        return _receiver.CreateAck(now) with { Mailbox = isFull ? MailboxState.Full : state };
+    }
 
     protected override bool OnFrame(Frame frame, TargetDispatcher dispatcher, TimeSpan timeout, TimeSpan now)
     {
@@ -107,8 +112,10 @@ internal sealed class OrderedInbox : Inbox
         CheckConfirmer(now);
         if (target is not null)
             _targetMissingSince = null;
+        dispatcher.Limit.Recheck();
         if (!frame.Payloads.IsEmpty && _receiver[position.Class].IsInOrder(position.After))
             DeliverAll(frame, new(dispatcher, target, now), timeout);
+        _isAtLimit = dispatcher.Limit.IsReached;
         if (_watch?.Update(target, now) == true)
             _receiver.DueBy(now);
         // A target that confirms has no watch, but the health check must learn of it too.
@@ -144,9 +151,9 @@ internal sealed class OrderedInbox : Inbox
             var missingSince = _targetMissingSince is null || IsReply(payload, position) ? null : _targetMissingSince;
             if (missingSince is { } since)
                 arrival.Dispatcher.ReportMissing(frame.Target, since, until: arrival.Now + timeout);
-            // A stopping node defers as if it had no target, because senders then let the replies to its Asks pass.
-            var isForNextProcess = !IsAccepted(payload, position, arrival.Dispatcher);
-            var deferral = isForNextProcess || arrival.Now - missingSince < timeout ? Deferral.NoTarget
+            // A node that stops, or has no more room, defers as if it had no target. Senders then let replies pass.
+            var isForLater = !IsAccepted(payload, position, arrival.Dispatcher);
+            var deferral = isForLater || arrival.Now - missingSince < timeout ? Deferral.NoTarget
                 : _receiver.HasRoom(position.Class) ? Deliver(payload, position, arrival)
                 : Deferral.NoRoom;
             if (deferral == Deferral.None)
@@ -160,7 +167,7 @@ internal sealed class OrderedInbox : Inbox
     private bool IsAccepted(in Payload payload, StreamPosition position, TargetDispatcher dispatcher) =>
         _node.Recipients.Intake switch
         {
-            Intake.All => true,
+            Intake.All => !dispatcher.Limit.IsReached || IsReply(payload, position),
             Intake.Replies => IsReply(payload, position),
             _ => IsReply(payload, position) && !dispatcher.IsReplyToActor(payload),
         };

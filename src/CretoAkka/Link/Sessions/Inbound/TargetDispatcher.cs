@@ -23,6 +23,9 @@ internal sealed class TargetDispatcher(
         isProven: node.Authentication.Authenticator is not null);
     private RefusingRef? _relayed;
 
+    /// <summary>Limits the peer's messages in the mailboxes of this node. Replies do not count.</summary>
+    public MailboxLimit Limit { get; } = new(view, node);
+
     /// <inheritdoc cref="TargetFinder.Find"/>
     public IActorRef? Find(string path)
     {
@@ -69,12 +72,13 @@ internal sealed class TargetDispatcher(
             return Dispatched.Unreadable;
         }
         if (path is not null)
-            return TellOther(path, message, sender);
+            return TellOther(path, message, sender, payload.Bytes);
         if (target is null)
             return Dispatched.NoActor;
         message = AskFailures.Translate(message, target, view.Peer.Id);
         var told = delivery is { } number ? new CircuitProtocol.Delivery(view.Peer.Id, message, number) : message;
         Tell(target, told, sender);
+        Limit.Add(target, payload.Bytes);
         return Dispatched.ToTarget;
     }
 
@@ -123,11 +127,12 @@ internal sealed class TargetDispatcher(
         return node.Codec.Read(relayed.Payload, out refusal) is { } message and not RelayedMessage ? message : null;
     }
 
-    private Dispatched TellOther(string path, object message, IActorRef sender)
+    private Dispatched TellOther(string path, object message, IActorRef sender, int bytes)
     {
         if (targets.Resolve(path) is not { } recipient)
             return Dispatched.NoActor;
         Tell(recipient, AskFailures.Translate(message, recipient, view.Peer.Id), sender);
+        Limit.Add(recipient, bytes);
         return Dispatched.Elsewhere;
     }
 

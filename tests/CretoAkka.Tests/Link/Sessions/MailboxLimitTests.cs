@@ -1,0 +1,154 @@
+using Akka.Actor;
+using CretoAkka.Configuration;
+
+namespace CretoAkka.Tests.Sessions;
+
+/// <summary>Node a sends 5 MB to a slow worker of node t, whose mailboxes may hold 1 MB of one peer.</summary>
+[Trait("Decision", "D28")]
+public sealed class MailboxLimitTests : IDisposable
+{
+    private const int Jobs = 500;
+
+    private readonly VirtualNetwork _network = new() { Seed = 1 };
+    private readonly List<int> _done = [];
+    private IActorRef _worker = null!;
+    private int _mostWaiting;
+
+    private VirtualNode A => _network.Nodes["a"];
+
+    private VirtualNode T => _network.Nodes["t"];
+
+    public void Dispose() => _network.Dispose();
+
+    [Theory]
+    [InlineData("target", "")]
+    [InlineData("target", "akka.actor.deployment.\"/replica\".mailbox = akka.actor.mailbox.creto-fair")]
+    [InlineData("target", "creto.session.stuck-timeout = 0s")]
+    [InlineData("path", "")]
+    public void Beyond_the_limit_messages_wait_at_their_sender_and_then_arrive_in_order(string way, string hocon)
+    {
+        Start(hocon, helper: _ => null, isTarget: way == "target");
+
+        SendAll(way == "target" ? A.Circuits.GetActor("t") : A.Circuits.GetActor("t", "/user/worker"), Seconds(15));
+
+        Assert.InRange(_mostWaiting, 90, 110);
+        Assert.Equal(0, A.Circuits.GetStats("t").Trips);
+        Assert.Contains(T.Warnings, line => line.Contains("a must keep its further", StringComparison.Ordinal));
+        Assert.DoesNotContain(A.Warnings, line => line.Contains("no actor", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Replies_pass_the_messages_that_wait_at_their_sender(bool isReplyToActor)
+    {
+        Start("", helper: node => isReplyToActor
+            ? node.System.ActorOf(Props.Create(() => new Messenger(node.Circuits.GetActor("a"))))
+            : node.Circuits.GetActor("a"));
+
+        SendAll(A.Circuits.GetActor("t"), Seconds(40));
+
+        Assert.InRange(_mostWaiting, 90, 110);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Replies_to_an_actor_arrive_once_and_in_order_although_frames_are_lost(int seed)
+    {
+        Start("", helper: _ => null);
+        var (random, replies, asked) = (new Random(seed), new RecordingRef(T.System), 0);
+        _network.Wire("a", "t").Loses = _ => random.Next(50) == 0;
+
+        _network.Pass(Seconds(2.5), () =>
+        {
+            T.Circuits.GetActor("a").Tell(asked, replies);
+            A.Circuits.Send("t", Job(2 * asked));
+            A.Circuits.Send("t", Job((2 * asked++) + 1));
+        });
+        _network.PassUntil(() => _done.Count == Jobs && replies.Messages.Count >= asked, Seconds(60));
+
+        Assert.Equal(Enumerable.Range(0, asked), replies.Messages.Cast<int>());
+        Assert.Equal(Enumerable.Range(0, Jobs), _done);
+    }
+
+    [Fact]
+    public void Other_peers_still_get_through_and_a_new_process_of_the_peer_gets_no_new_allowance()
+    {
+        Start("", helper: _ => null, cost: 1000);
+        Send(A.Circuits.GetActor("t"));
+        _network.Pass(Seconds(1));
+
+        _network.Start("a").Circuits.AddPeer("t", VirtualNode.AddressOf("t"));
+        Send(A.Circuits.GetActor("t"));
+        var other = _network.Start("b").Circuits;
+        other.AddPeer("t", VirtualNode.AddressOf("t"));
+        other.Send("t", Job(0));
+        _network.Pass(Seconds(2), Measure);
+
+        Assert.InRange(_mostWaiting, 90, 110);
+        Assert.Equal(1, other.GetMessages("t").Ledger.Delivered);
+    }
+
+    private void Start(string hocon, Func<VirtualNode, IActorRef?> helper, bool isTarget = true, int cost = 10)
+    {
+        var settings = CretoConfiguration.Reference.WithText(hocon, "t.conf").ToSettings();
+        settings = settings with { Fallback = settings.Fallback with { MemoryBytes = 4_000_000 } };
+        Props WorkerOf(VirtualNode node) => Props.Create(() => new Worker(node.Time, Ms(cost), helper(node), _done));
+        _network.Start("t", settings, hocon, isTarget ? WorkerOf : null);
+        _worker = isTarget ? T.Replica : T.System.ActorOf(WorkerOf(T), "worker");
+        _network.Start("a", replica: _ => Props.Create(() => new Echo()));
+        _network.Introduce();
+        _network.Pass(Seconds(1));
+    }
+
+    private static void Send(IActorRef worker)
+    {
+        for (var i = 0; i < Jobs; i++)
+            worker.Tell(Job(i), ActorRefs.NoSender);
+    }
+
+    private void SendAll(IActorRef worker, TimeSpan within)
+    {
+        Send(worker);
+        _network.PassUntil(() => _done.Count == Jobs, within, Measure);
+        Assert.Equal(Enumerable.Range(0, Jobs), _done);
+    }
+
+    private void Measure() =>
+        _mostWaiting = Math.Max(_mostWaiting, ((ActorRefWithCell)_worker).Underlying.NumberOfMessages);
+
+    private static byte[] Job(int number) => [.. BitConverter.GetBytes(number), .. new byte[10_000]];
+
+    private sealed class Worker : ReceiveActor
+    {
+        public Worker(TimeProvider time, TimeSpan cost, IActorRef? helper, List<int> done) =>
+            ReceiveAsync<byte[]>(async job =>
+            {
+                if (helper is not null)
+                    await helper.Ask<string>("key?", Timeout.InfiniteTimeSpan);
+                var worked = new TaskCompletionSource();
+                time.CreateTimer(_ => worked.SetResult(), null, cost, Timeout.InfiniteTimeSpan);
+                await worked.Task;
+                done.Add(BitConverter.ToInt32(job));
+            });
+    }
+
+    // Passes a question on in its own name, and the answer back.
+    private sealed class Messenger(IActorRef peer) : UntypedActor
+    {
+        private IActorRef? _asker;
+
+        protected override void OnReceive(object message)
+        {
+            (_asker ?? peer).Tell(message);
+            _asker = _asker is null ? Sender : null;
+        }
+    }
+
+    private sealed class Echo : UntypedActor
+    {
+        protected override void OnReceive(object message) => Sender.Tell(message);
+    }
+}
