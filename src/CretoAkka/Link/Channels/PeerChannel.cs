@@ -339,7 +339,10 @@ internal sealed class PeerChannel
     {
         if (_owner.State == CircuitState.Closed)
         {
+            var lastAckAt = _gate.Peer.Liveness.LastAckAt;
             Dispatch(message, sender, now);
+            if (HasSuspectReturned(lastAckAt, now))
+                _pace?.Begin(Queue.Messages.Count, now);
             return;
         }
         var (wasSilent, process) = (_gate.Peer.IsSilent(_policy.KeepAlive, now), _inbound?.Process ?? 0);
@@ -358,6 +361,12 @@ internal sealed class PeerChannel
             : SignOfLife.None;
         Queue.Grace?.OnHeard(sign, activity == PeerActivity.NewData, now);
     }
+
+    // A member beyond the isolation budget stays closed through its outage, so no transition begins the drain rate. If
+    // it began during the silence, it would hold back the very messages that tell the peer that this node is back.
+    private bool HasSuspectReturned(TimeSpan? ackBefore, TimeSpan now) =>
+        _gate.Circuit.IsSuspected && _node.Settings.Fallback.DrainRate > 0 && _gate.Peer.Liveness.LastAckAt >= now
+        && !Times.IsWithin(ackBefore, _node.Settings.Session.MinTimeout, now);
 
     private PeerActivity Dispatch(ISessionMessage message, IActorRef sender, TimeSpan now)
     {
