@@ -86,6 +86,23 @@ public sealed class DeletedSectionTests : ThreeMembers
         Network.PassUntil(() => X is null, Seconds(10));
     }
 
+    [Fact]
+    public void Tuning_that_is_taken_back_does_not_keep_a_failed_service_from_being_forgotten()
+    {
+        Start(Members + "\ncreto.quorum.retain-record = 5s", "a");
+        A.Circuits.Reset("x");
+        Fail("x");
+
+        for (var second = 0; second < 8; second++)
+        {
+            Pass(1);
+            List("x", A.Circuits.Settings.Default);
+            Delete("x");
+        }
+
+        Assert.Null(X);
+    }
+
     [Theory]
     [InlineData(0, false)]
     [InlineData(1, true)]

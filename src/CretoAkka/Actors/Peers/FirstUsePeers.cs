@@ -29,16 +29,17 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
     /// <summary>Adds a peer if nobody holds it, and otherwise removes it. Call this when its holders change.</summary>
     public void Update(CircuitGate gate)
     {
+        var node = _nodes.GetValueOrDefault(gate.Peer.Id);
         if (gate.Peer.Role.IsHeld)
-            Remove(gate.Peer.Id);
-        else if (!_nodes.ContainsKey(gate.Peer.Id))
-            _nodes[gate.Peer.Id] = _entries.AddLast(new Entry(gate));
+            node?.List?.Remove(node); // The entry stays, because being held for a while is no use of the peer.
+        else if (node?.List is null)
+            _entries.AddLast(_nodes[gate.Peer.Id] = node ?? new(new Entry(gate)));
     }
 
     public void Remove(PeerId peer)
     {
         if (_nodes.Remove(peer, out var node))
-            _entries.Remove(node);
+            node.List?.Remove(node);
     }
 
     /// <summary>Returns whether nobody holds a peer or has used it, so that it need not exist.</summary>
