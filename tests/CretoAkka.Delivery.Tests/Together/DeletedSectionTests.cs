@@ -35,6 +35,9 @@ public sealed class DeletedSectionTests : ThreeMembers
         Delete("x");
 
         Assert.Equal(CircuitMode.ForcedOpen, X?.Stats.Mode);
+        Network.Start("x").Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
+        Pass(1);
+        Assert.Contains(A.Warnings, line => line.Contains("Messages from x are dropped", StringComparison.Ordinal));
     }
 
     [Fact]

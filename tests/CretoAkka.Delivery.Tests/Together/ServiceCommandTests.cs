@@ -53,16 +53,39 @@ public sealed class ServiceCommandTests : ThreeMembers
     }
 
     [Fact]
-    public void With_room_for_unknown_peers_a_handle_adds_its_service_and_takes_none_of_that_room()
+    public void With_room_for_unknown_peers_a_handle_adds_its_peer_which_frees_that_room_at_its_first_call()
     {
         Start($"{Members}\ncreto.quorum.max-unknown-peers = 1", "abc");
 
         A.Circuits.For(Database);
 
-        Assert.True(A.Circuits.UpdateSettings(Database, A.Circuits.GetSettings(Database) with { EarlyProbes = false }));
+        var settings = A.Circuits.GetSettings(Database);
+        Assert.True(A.Circuits.TryAcquire(Database, out _));
         A.Circuits.For("cache");
-        A.Circuits.RecordSuccess("unknown");
-        Assert.Equal(["b", "c", "cache", Database, "unknown"], A.Circuits.GetPeers().Select(peer => peer.Peer.Value));
+        Assert.True(A.Circuits.UpdateSettings("cache", settings with { EarlyProbes = false }));
+        Assert.Equal(["b", "c", "cache", Database], A.Circuits.GetPeers().Select(peer => peer.Peer.Value));
+    }
+
+    [Theory]
+    [InlineData("report")]
+    [InlineData("evidence")]
+    [InlineData("send")]
+    public void Handles_do_not_get_made_up_names_around_the_limit_on_unknown_peers(string use)
+    {
+        Start($"{Members}\ncreto.quorum.max-unknown-peers = 1", "abc");
+
+        foreach (var handle in Enumerable.Range(0, 5).Select(i => A.Circuits.For($"made-up-{i}")))
+        {
+            if (use == "send")
+                handle.Send("hello");
+            else if (use == "report")
+                handle.RecordFailure();
+            else
+                Record.Exception(() => A.Circuits.ReportEvidence(handle.Peer, Quorums.EvidenceKind.Equivocation));
+            Network.Settle();
+        }
+
+        Assert.Equal(3, A.Circuits.GetPeers().Count);
     }
 
     private object Command(ICommand command)

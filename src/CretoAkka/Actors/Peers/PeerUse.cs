@@ -8,6 +8,9 @@ internal enum PeerUse
     /// <summary>A call, a query or an operator's command. The application has chosen the name.</summary>
     Call,
 
+    /// <summary>A handle, through which the application may call the peer, or report on it.</summary>
+    Handle,
+
     /// <summary>A reported outcome, evidence, or a reference. The name may come from a lying peer.</summary>
     Report,
 

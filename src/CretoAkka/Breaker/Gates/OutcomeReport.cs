@@ -61,7 +61,7 @@ internal static class OutcomeReports
         public CompletionReply ReportSuccess(TimeSpan? latency = null)
         {
             var now = gate.Now;
-            gate.Peer.OnCalled();
+            gate.Peer.OnReported();
             gate.Latency.Answered(now);
             if (latency is not { } took)
                 return gate.Record(new(Outcome.Success));
@@ -73,7 +73,7 @@ internal static class OutcomeReports
         /// <summary>Records a failure that the application reports. A start of null means now.</summary>
         public CompletionReply ReportFailure(TimeSpan? startedAt, FailureCause cause = FailureCause.Reported)
         {
-            gate.Peer.OnCalled();
+            gate.Peer.OnReported();
             return gate.Record(new(Outcome.Failure, cause) { StartedAt = startedAt });
         }
 

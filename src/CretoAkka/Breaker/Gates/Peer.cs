@@ -171,7 +171,14 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// <summary>Records the sender of a session that goes on without a hello, after the peer was removed.</summary>
     public void OnSessionContinued(Address? address) => _origin ??= new(address, IsUnnamed: false, KeepAlive: default);
 
-    /// <summary>Records that the application calls the peer, or reports the outcome of its own call.</summary>
+    /// <summary>Records that the application reports the outcome of its own call.</summary>
+    public void OnReported()
+    {
+        if (!Role.WasCalled)
+            ChangeRole(static role => role.AfterReport());
+    }
+
+    /// <summary>Records that the application calls the peer.</summary>
     public void OnCalled()
     {
         if (!Role.WasCalled) // A write at every call would make the callers contend for this field.

@@ -7,6 +7,9 @@ namespace CretoAkka.Gates;
 /// </remarks>
 internal sealed record PeerRole
 {
+    /// <summary>The role of a peer that has only a handle. It is not known yet whether its name is made up.</summary>
+    public static readonly PeerRole Unused = new();
+
     public static readonly PeerRole Listed = new() { IsListed = true };
     public static readonly PeerRole Added = new() { IsAdded = true };
     public static readonly PeerRole Called = new() { WasCalled = true };
@@ -47,11 +50,14 @@ internal sealed record PeerRole
     public bool MayBeForgotten(bool isMember) => !IsHeld && !isMember;
 
     /// <summary>Returns whether the peer is only called. Its messages need a place, like those of a stranger.</summary>
-    public bool IsService(bool isMember) => MayBeForgotten(isMember) && !WasHeard;
+    public bool IsService(bool isMember) => MayBeForgotten(isMember) && WasCalled && !WasHeard;
 
     /// <summary>Returns whether the peer takes a place in <c>max-unknown-peers</c>, if members are declared.</summary>
-    public bool IsUnknown(bool isMember) => MayBeForgotten(isMember) && WasHeard;
+    public bool IsUnknown(bool isMember) => MayBeForgotten(isMember) && !IsService(isMember);
 
     /// <summary>Returns whether the peer only sends messages, so that its end is no fault.</summary>
-    public bool IsClient(bool isMember) => IsUnknown(isMember) && !WasCalled;
+    public bool IsClient(bool isMember) => MayBeForgotten(isMember) && WasHeard && !WasCalled;
+
+    /// <summary>Returns the role after a reported outcome, which makes no service of an unused name.</summary>
+    public PeerRole AfterReport() => this with { WasCalled = true, WasHeard = WasHeard || !(IsHeld || WasCalled) };
 }

@@ -8,6 +8,7 @@ public sealed class PeerRoleTests
     [Theory]
     [InlineData(true, false, "forgettable service")]
     [InlineData(true, true, "forgettable unknown")]
+    [InlineData(false, false, "forgettable unknown")]
     [InlineData(false, true, "forgettable unknown client")]
     public void Its_uses_say_what_a_peer_is_that_nobody_holds(bool wasCalled, bool wasHeard, string expected) =>
         Assert.Equal(expected, Describe(new() { WasCalled = wasCalled, WasHeard = wasHeard }, isMember: false));
