@@ -29,10 +29,10 @@ public sealed partial class PeerCircuits
     /// The address is not an absolute actor path, or the peer was added as an actor of this node.
     /// </exception>
     /// <exception cref="PeerLimitException">The limit on peers is reached.</exception>
-    public void AddPeer(PeerId peer, string address) => SetAddress(peer, address, adds: true);
+    public void AddPeer(PeerId peer, string address) =>
+        SetAddress(peer, address).ChangeRole(role => role with { AddedAddress = address });
 
-    // An update alone does not take a peer over from the settings.
-    private void SetAddress(PeerId peer, string address, bool adds)
+    private Peer SetAddress(PeerId peer, string address)
     {
         ArgumentNullException.ThrowIfNull(address);
         RemoteTransport.Parse(address);
@@ -43,9 +43,8 @@ public sealed partial class PeerCircuits
                     ? $"Peer '{peer}' is an actor of this node: remove it first."
                     : $"Peer '{peer}' has connections of the application: remove it first.",
                 nameof(peer));
-        if (adds || gate.Peer.Role.IsAdded)
-            _peers.ChangeRole(gate, role => role with { IsAdded = true, AddedAddress = address });
         _peers.Move(gate, address);
+        return gate.Peer;
     }
 
     /// <summary>Changes the address of a peer, without counting it as one that the application has added.</summary>
@@ -68,7 +67,9 @@ public sealed partial class PeerCircuits
         if (known.Address == address)
             known.Actor.Tell(new ChannelProtocol.AddressChanged(address, known.HasSession), ActorRefs.NoSender);
         else
-            SetAddress(peer, address, adds: false);
+            known = SetAddress(peer, address);
+        // An update alone does not take a peer over from the settings.
+        known.ChangeRole(role => role.AddedAddress is null ? role : role with { AddedAddress = address });
     }
 
     /// <summary>
@@ -153,7 +154,7 @@ public sealed partial class PeerCircuits
     /// <summary>Returns the state and the counters of one circuit.</summary>
     /// <remarks>
     /// An unknown peer is not added: the result is that of a new circuit, with all counters at zero. It is closed,
-    /// unless the node remembers it as cut off. <see cref="FindPeer"/> tells whether a peer is known.
+    /// unless the peer was cut off before a restart. <see cref="FindPeer"/> tells whether a peer is known.
     /// </remarks>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>

@@ -62,8 +62,8 @@ public sealed partial class PeerCircuits
 
     /// <summary>
     /// Replaces all settings of this node, including those of its peers. Peers that appear in the new settings are
-    /// added. A peer that is no longer listed stays if it was added in code, or if it is in use and its section had no
-    /// address. Otherwise it is removed. If any change is refused, nothing changes.
+    /// added. A peer that is no longer listed stays if it was added with an address in code, or if it is in use and
+    /// its section had no address. Otherwise it is removed. If any change is refused, nothing changes.
     /// </summary>
     /// <remarks>
     /// <para>

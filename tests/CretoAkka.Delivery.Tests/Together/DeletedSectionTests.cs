@@ -142,20 +142,23 @@ public sealed class DeletedSectionTests : ThreeMembers
     [InlineData("add before", "code")]
     [InlineData("add after", "code")]
     [InlineData("add and move", "moved")]
+    [InlineData("add and follow the file", "file")]
     [InlineData("add without an address", null)]
     [InlineData("move", null)]
     [InlineData("tune", null)]
-    public void A_section_with_an_address_takes_its_peer_along_unless_the_application_has_added_it_too(
+    public void A_section_with_an_address_takes_its_peer_along_unless_code_has_added_it_with_an_address(
         string act, string? address)
     {
         Start(Members, "a");
-        if (act is "add before" or "add and move")
-            A.Circuits.AddPeer("x", VirtualNode.AddressOf("code"));
-        List("x", A.Circuits.Settings.Default with { Address = VirtualNode.AddressOf("file") });
-        if (act == "add after")
+        if (act is "add before" or "add and move" or "add and follow the file")
             A.Circuits.AddPeer("x", VirtualNode.AddressOf("code"));
         else if (act == "add without an address")
             A.Circuits.AddPeer("x");
+        List("x", A.Circuits.Settings.Default with { Address = VirtualNode.AddressOf("file") });
+        if (act == "add after")
+            A.Circuits.AddPeer("x", VirtualNode.AddressOf("code"));
+        else if (act == "add and follow the file")
+            A.Circuits.UpdatePeer("x", VirtualNode.AddressOf("file"));
         else if (act is "move" or "add and move")
             A.Circuits.UpdatePeer("x", VirtualNode.AddressOf("moved"));
         else if (act == "tune")

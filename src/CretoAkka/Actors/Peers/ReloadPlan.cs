@@ -14,7 +14,8 @@ internal static class ReloadPlan
         ConfiguredPeers before, ConfiguredPeers after, IReadOnlyList<PresentPeer> peers)
     {
         var isRemoved = peers.ToLookup(
-            peer => IsDropped(peer, after) && before.SettingsOf(peer.Id).Address is not null && !peer.Role.IsAdded);
+            peer => IsDropped(peer, after) && before.SettingsOf(peer.Id).Address is not null
+                && peer is { Role.AddedAddress: null, HasOwnTransport: false });
         return
         [
             .. isRemoved[true].Select(peer => new PeerChange.Remove(peer.Id)),

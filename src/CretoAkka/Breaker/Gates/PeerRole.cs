@@ -27,7 +27,7 @@ internal sealed record PeerRole
     /// <summary>Whether the application has added the peer.</summary>
     public bool IsAdded { get; init; }
 
-    /// <summary>The address that the application has given the peer, if it has added the peer.</summary>
+    /// <summary>The latest address from the application, if it has added the peer with an address.</summary>
     public string? AddedAddress { get; init; }
 
     /// <summary>Whether the peer got settings in code, which a reload leaves alone.</summary>

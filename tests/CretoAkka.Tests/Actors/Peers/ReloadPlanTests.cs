@@ -18,9 +18,10 @@ public sealed class ReloadPlanTests
         Plan(Listing(("b", "old"), ("c", "c")), Listing(("b", "old"), ("d", "d")), B, B with { Id = "c" }));
 
     [Fact]
-    public void A_peer_that_the_application_added_first_stays_when_the_settings_drop_it() => Assert.Equal(
-        [new PeerChange.Apply("b", At("old")), new PeerChange.Release("b")],
-        Plan(Listing(("b", "old")), Listing(), B with { Role = B.Role with { IsAdded = true } }));
+    public void A_peer_that_the_application_added_too_returns_to_its_address_when_the_settings_drop_it() =>
+        Assert.Equal(
+            [new PeerChange.Move("b", "own"), new PeerChange.Apply("b", At("own")), new PeerChange.Release("b")],
+            Plan(Listing(("b", "old")), Listing(), B with { Role = B.Role with { AddedAddress = "own" } }));
 
     [Fact]
     public void A_peer_that_the_settings_only_tuned_is_released_and_not_removed() => Assert.Equal(
