@@ -54,6 +54,20 @@ public sealed class RoomForSendersTests : TwoNodes
         Network.PassUntil(() => A.Received.Messages.Contains("gateway"), Seconds(30));
     }
 
+    [Theory]
+    [InlineData(Members + "creto.quorum.max-unknown-peers = 1")]
+    [InlineData("creto.circuit-breaker.max-peers = 1")]
+    public void Messages_to_more_names_without_an_address_than_there_are_places_are_each_refused_once(string hocon)
+    {
+        Start(hocon, "a");
+
+        for (var i = 0; i < 10; i++)
+            A.Circuits.Send($"name-{i}", i);
+        Pass(1);
+
+        Assert.Equal(10, A.Warnings.Count(line => line.Contains("does not reach name-", StringComparison.Ordinal)));
+    }
+
     private void Call(params string[] services) => Assert.All(services, service => Assert.True(
         A.Circuits.ExecuteAsync(service, static _ => Task.CompletedTask).AsTask().IsCompletedSuccessfully));
 

@@ -149,10 +149,8 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
             Forward(command, added);
         else if (peer.Value.Length > 0 && isQuery && _peers.Peek(peer) is { } unknown)
             Answer(CircuitCommands.Answer(command, unknown));
-        else if (command is Send m)
-            Refuse(m, m.Payload, m.Receipt);
-        else if (command is Relay r)
-            Refuse(r, r.Payload, r.Receipt);
+        else if (command is Send or Relay)
+            Refuse(command, _peers.WhyNoRecipient(peer));
         else
             Answer(new PeerUnknown(peer));
     }
@@ -166,9 +164,11 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
             request.Refuse(DropReporter.WasRemoved(gate.Peer.Id));
     }
 
-    private void Refuse(ICommand command, object payload, bool isReceiptWanted)
+    private void Refuse(ICommand command, string reason)
     {
-        var reason = _peers.WhyNoRecipient(command.Peer);
+        var (payload, isReceiptWanted) = command is Relay relay
+            ? (relay.Payload, relay.Receipt)
+            : (((Send)command).Payload, ((Send)command).Receipt);
         _node.MessageLog.RefuseUnknownPeer(command.Peer, payload, reason, Self);
         (command as Send)?.Request?.Refuse(reason);
         if (isReceiptWanted)
@@ -176,14 +176,14 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     }
 
     // A circuit actor whose peer has no address sends each message on a round trip through this mailbox, so that a
-    // pending AddPeer is handled first. This method sends the message back. If the actor was replaced or its peer
-    // removed in the meantime, no actor is waiting for the message, so it is handled as a new command.
+    // pending AddPeer is handled first. This method sends the message back, or to the actor that has replaced that one.
+    // A peer that is gone is not added again: it would have no address, and could evict the peer of the next message.
     private void Return(CircuitActor.WithoutAddress asked)
     {
-        if (_peers.Find(asked.Message.Peer) is { } gate && gate.Peer.Actor.Equals(asked.Circuit))
-            Forward(asked, gate);
+        if (_peers.Find(asked.Message.Peer) is { } gate)
+            Forward(gate.Peer.Actor.Equals(asked.Circuit) ? asked : asked.Message, gate);
         else
-            Handle(asked.Message);
+            Refuse(asked.Message, _peers.WhyAbsent(asked.Message.Peer));
     }
 
     private void Answer(object? reply)
