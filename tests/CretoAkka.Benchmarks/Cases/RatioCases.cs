@@ -20,6 +20,7 @@ internal static class RatioCases
             return new StartedCases(cases.All(), cases);
         }),
         new(["transport"], TransportCases.Start),
+        new(["mailbox"], MailboxCases.Start),
         CaseGroup.OfNode(["step"], node => new StepCases(new CallCases(node).Polly).All()),
         CaseGroup.OfNode(["call-share", "contention"], node => new CallOverheadCases(node).All()),
         CaseGroup.Of(["memory"], MemoryCases.All),
