@@ -178,7 +178,7 @@ internal sealed class NodeSystem : IAsyncDisposable
         spec.Ledger,
         gateway,
         spec.Desk,
-        TimeProvider.System);
+        TimeProvider.System).WithMailbox("akka.actor.mailbox.creto-fair");
 }
 
 /// <summary>The node's Akka.Remote configuration. Contains no settings that a user would change.</summary>
