@@ -1,6 +1,6 @@
 namespace CretoAkka.Core.Mailboxes;
 
-/// <summary>Estimates from readings of a mailbox which of one peer's messages are still in it. Not thread-safe.</summary>
+/// <summary>Estimates which of one peer's messages are still in a mailbox. Not thread-safe.</summary>
 /// <remarks>
 /// A mailbox usually says only how many messages wait, and how many its actor has taken. The estimate therefore assumes
 /// an order. If the mailbox counts the peer's messages, that count is used instead.
