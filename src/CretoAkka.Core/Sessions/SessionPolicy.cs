@@ -32,7 +32,7 @@ public sealed record SessionPolicy
     /// <summary>
     /// The upper limit of the send window, which is the number of bytes that may be unacknowledged. Starting at
     /// <see cref="WindowBytes"/>, the window grows to the amount that the peer acknowledged in the last 100 ms, or in
-    /// the last two round trips if that is longer. The default, 0, keeps the window fixed.
+    /// the last three round trips if that is longer. The default, 0, keeps the window fixed.
     /// </summary>
     public int WindowMaxBytes { get; init; }
 

@@ -3,26 +3,29 @@ using CretoAkka.Core.Sessions;
 namespace CretoAkka.Core.Streams;
 
 /// <summary>
-/// Sizes the send window of one stream. The window is the amount that the peer acknowledged in the last two round
-/// trips, which is twice the bandwidth-delay product. This keeps the link full, and keeps little data queued in a slow
-/// link. If the window is the only bottleneck, it grows by about 60 % per round trip. Not thread-safe.
+/// Sizes the send window of one stream. The window is the amount that the peer acknowledged in the last three round
+/// trips. TCP needs more than a round trip to repair a loss, so a window of two would decay on a lossy link. This keeps
+/// the link full, and keeps little data queued in a slow link. Not thread-safe.
 /// </summary>
 /// <remarks>
 /// The window shrinks only if the stream was busy during all of those round trips. After a rest, the acknowledged
 /// amount shows how little there was to send, and says nothing about the link.
 /// </remarks>
 /// <param name="isBulk">
-/// Whether this is the bulk stream. Its window is kept smaller and also shrinks during a rest, so that bulk data queued
-/// in the link does not delay other classes.
+/// Whether this is the bulk stream. Its window counts only two round trips and also shrinks during a rest, so that bulk
+/// data queued in the link does not delay other classes.
 /// </param>
 internal sealed class StreamWindow(bool isBulk)
 {
     /// <summary>The smallest window of the bulk stream, and the smallest chunk.</summary>
     public const int MinBulkBytes = 16 * 1024;
 
-    // On a low-latency link, the processing delays at both ends exceed two round trips, so a window of two round trips
-    // would be too small. The window is then sized from what the peer acknowledged in the last MinPeriod, but only up
-    // to this many bytes. A larger window does not make a loopback connection faster.
+    private const int RoundTrips = 3;
+    private const int BulkRoundTrips = 2;
+
+    // On a low-latency link, the processing delays at both ends exceed those round trips, so the window would be too
+    // small. It is then sized from what the peer acknowledged in the last MinPeriod, but only up to this many bytes. A
+    // larger window does not make a loopback connection faster.
     private const int MaxShortLinkBytes = 768 * 1024;
     private const int BulkShareOfPeriod = 5;
     private const int BucketsPerPeriod = 16;
@@ -79,10 +82,11 @@ internal sealed class StreamWindow(bool isBulk)
         if (policy.WindowMessagesGrow)
             bytes = Math.Max(bytes, (long)messages * policy.WindowBytes / policy.WindowMessages);
         _isRefilling &= bytes == 0;
-        var period = Times.Max(MinPeriod, 2 * roundTrip);
+        var roundTrips = (isBulk ? BulkRoundTrips : RoundTrips) * roundTrip;
+        var period = Times.Max(MinPeriod, roundTrips);
         var acknowledged = Add(bytes, period, now);
         _wanted = Math.Max(
-            (long)(acknowledged * (2 * roundTrip / period)),
+            (long)(acknowledged * (roundTrips / period)),
             Math.Min(MaxShortLinkBytes, isBulk ? acknowledged / BulkShareOfPeriod : acknowledged));
         _wanted = Math.Max(_wanted, (long)Math.Min(policy.WindowBytes, SlowLinkRate * period.TotalSeconds));
         _busySince = isBusy ? _busySince ?? now : null;

@@ -21,31 +21,36 @@ public sealed class StreamWindowTests
         bool isBulk, int configured, int expected) =>
         Assert.Equal(expected * KiB, new StreamWindow(isBulk).Bytes(_policy with { WindowBytes = configured * KiB }));
 
-    [Fact]
-    public void A_window_is_what_the_peer_acknowledged_in_the_last_two_round_trips()
+    [Theory]
+    [InlineData(false, 600)]
+    [InlineData(true, 400)]
+    public void A_window_is_what_the_peer_acknowledged_in_the_last_three_round_trips_and_for_bulk_in_two(
+        bool isBulk, int period)
     {
+        _window = new(isBulk);
+
         Assert.Equal(1000, Ack(1000, roundTrip: 200, at: 1000));
         Assert.Equal(3000, Ack(2000, roundTrip: 200, at: 1200));
-        Assert.Equal(3000, Ack(0, roundTrip: 200, at: 1399));
-        Assert.Equal(2000, Ack(0, roundTrip: 200, at: 1400));
-        Assert.Equal(128, Ack(0, roundTrip: 200, at: 1600));
+        Assert.Equal(3000, Ack(0, roundTrip: 200, at: 999 + period));
+        Assert.Equal(2000, Ack(0, roundTrip: 200, at: 1000 + period));
+        Assert.InRange(Ack(0, roundTrip: 200, at: 1200 + period), 16, 128);
     }
 
     [Theory]
-    [InlineData(24, 128)]
-    [InlineData(25, 2000)]
+    [InlineData(37, 128)]
+    [InlineData(38, 2000)]
     public void Acknowledgements_within_a_sixteenth_of_the_period_are_forgotten_together(int apart, int expected)
     {
         Ack(1000, roundTrip: 200, at: 1000);
         Ack(2000, roundTrip: 200, at: 1000 + apart);
 
-        Assert.Equal(expected, Ack(0, roundTrip: 200, at: 1400));
+        Assert.Equal(expected, Ack(0, roundTrip: 200, at: 1600));
     }
 
     [Theory]
     [InlineData(false, 500, 500)]
     [InlineData(false, 2000, 768)]
-    [InlineData(false, 8000, 1000)]
+    [InlineData(false, 8000, 1500)]
     [InlineData(true, 500, 100)]
     public void A_short_link_gets_what_it_carries_in_100_ms_up_to_768_KiB_and_bulk_messages_a_fifth(
         bool isBulk, int acknowledged, int expected)
@@ -113,20 +118,20 @@ public sealed class StreamWindowTests
     }
 
     [Fact]
-    public void A_window_shrinks_once_its_stream_has_been_busy_for_two_round_trips()
+    public void A_window_shrinks_once_its_stream_has_been_busy_for_three_round_trips()
     {
         Ack(1000, roundTrip: 200, at: 1000, isBusy: false);
 
-        Assert.Equal([1000, 1000, 200], ((int[])[5000, 5399, 5400]).Select(at => Ack(100, roundTrip: 200, at)));
+        Assert.Equal([1000, 1000, 200], ((int[])[5000, 5599, 5600]).Select(at => Ack(100, roundTrip: 200, at)));
     }
 
     [Fact]
     public void A_rest_keeps_the_size_that_the_busy_stream_had_last()
     {
         Ack(1000, roundTrip: 200, at: 1000);
-        Ack(1000, roundTrip: 200, at: 1400);
+        Ack(1000, roundTrip: 200, at: 1600);
 
-        Assert.Equal(1000, Ack(1, roundTrip: 200, at: 2000, isBusy: false));
+        Assert.Equal(1000, Ack(1, roundTrip: 200, at: 2200, isBusy: false));
     }
 
     private double Ack(int size, double roundTrip, int at, int messages = 0, bool isBusy = true)

@@ -78,7 +78,7 @@ public sealed class BurstTests : IDisposable
         Block(Megabyte);
 
         // The smallest window takes a second on the thinner of the links.
-        Assert.InRange(_slowestVote, Ms(roundTrip / 2), Ms(thinner == 100 ? 1400 : 3 * roundTrip));
+        Assert.InRange(_slowestVote, Ms(roundTrip / 2), Ms(thinner == 100 ? 1400 : 4 * roundTrip));
     }
 
     [Fact]
