@@ -51,7 +51,7 @@ public sealed class FallbackOptions
 
     /// <summary>
     /// The maximum time that a message stays queued: 1 ms to 1 day, default 300 s. Key <c>max-queue-time</c>.
-    /// For <c>SendAsync</c>, it counts from the last acknowledgement of the message's class.
+    /// It counts from the last acknowledgement of the message's class.
     /// </summary>
     public TimeSpan? MaxQueueTime { get; set; }
 

@@ -158,11 +158,11 @@ internal sealed class ClassQueue<TItem>(
 
     /// <summary>Returns the time from which the maximum age of a message counts.</summary>
     /// <remarks>
-    /// A reserved message does not age while its class moves. Its sender has waited for room, so a slow transfer takes
-    /// no more memory than a fast one.
+    /// No message ages while the peer acknowledges its class. Above the limit in bytes, that holds only for reserved
+    /// messages, or a peer that is always too slow would take the memory that other peers need for a restart.
     /// </remarks>
     public TimeSpan AgesFrom(Pending<TItem> message) =>
-        !message.IsSimple && message.Label.IsReserved
+        Footprint - ReservedFootprint <= policy.MaxBytes || (!message.IsSimple && message.Label.IsReserved)
             ? Times.Max(message.EnqueuedAt, AcknowledgedAt)
             : message.EnqueuedAt;
 
@@ -294,7 +294,7 @@ internal sealed class ClassQueue<TItem>(
     /// Drops a message to make room. The outcome is Expired instead of Overflowed if the message has already expired.
     /// </summary>
     public void Drop(Pending<TItem> message, TimeSpan now, ref List<Ended<TItem>>? ended) =>
-        End(message, message.DueAt <= now ? PendingOutcome.Expired : PendingOutcome.Overflowed, ref ended);
+        End(message, DueAt(message) <= now ? PendingOutcome.Expired : PendingOutcome.Overflowed, ref ended);
 
     /// <summary>
     /// Updates <see cref="IsBusy"/>, which tells senders to slow down. Call this method after each change to the queue.
@@ -367,6 +367,11 @@ internal sealed class ClassQueue<TItem>(
     // Called only when a message is due, so that an acknowledgement need not visit the queue.
     private void Postpone(Pending<TItem> waiting)
     {
+        if (waiting.IsSimple)
+        {
+            waiting.DueAt = DueAt(waiting); // It stays first, because no later simple message can expire before it.
+            return;
+        }
         _due.Remove(waiting);
         waiting.DueAt = DueAt(waiting);
         _due.Add(waiting);

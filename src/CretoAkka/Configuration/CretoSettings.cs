@@ -344,7 +344,7 @@ public sealed record FallbackSettings
     public required long MaxTotalBytes { get => GivenTotalBytes ?? AutomaticTotal; init => GivenTotalBytes = value; }
 
     /// <summary>The maximum time that a message stays queued. Key <c>max-queue-time</c>.</summary>
-    /// <remarks>For <c>SendAsync</c>, it counts from the last acknowledgement of the message's class.</remarks>
+    /// <remarks>It counts from the last acknowledgement of the message's class.</remarks>
     public required TimeSpan MaxQueueTime { get; init; }
 
     /// <summary>The maximum number of times that a lost message is sent again. Key <c>max-retries</c>.</summary>

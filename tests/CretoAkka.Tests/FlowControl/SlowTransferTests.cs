@@ -5,7 +5,7 @@ using CretoAkka.Tests.Support.Virtual;
 
 namespace CretoAkka.Tests.FlowControl;
 
-/// <summary>Transfers by <c>SendAsync</c> that take several times <c>max-queue-time</c>.</summary>
+/// <summary>Transfers that take several times <c>max-queue-time</c>.</summary>
 [Trait("Decision", "D15")]
 public sealed class SlowTransferTests : IDisposable
 {
@@ -157,16 +157,94 @@ public sealed class SlowTransferTests : IDisposable
     }
 
     [Fact]
-    public void Messages_of_Send_keep_their_limit()
+    public void The_time_that_a_call_waits_for_room_counts_towards_its_expiry()
+    {
+        Start(TimeSpan.Zero, queueSize: 1, "max-queue-time = 60s, grace-period = 0s, hold-while-open = on");
+        A.ForceOpen("b");
+        Assert.Null(Produce(1, new() { Expiry = Seconds(8) }));
+        var start = _network.Now;
+
+        Assert.Null(Produce(1, new() { Expiry = Seconds(10) }));
+
+        Assert.InRange((_network.Now - start).TotalSeconds, 7, 9);
+        Pass(5);
+        A.Reset("b");
+        Pass(3);
+        Assert.Empty(_stored);
+        Assert.Equal(2, Ledger.Expired);
+    }
+
+    [Fact]
+    public void A_transfer_to_a_missing_actor_ends_although_its_node_answers()
+    {
+        Start(TimeSpan.Zero, queueSize: 10);
+        A.AddPeer("b", VirtualNode.AddressOf("b").Replace("replica", "nobody", StringComparison.Ordinal));
+        Pass(3);
+        var start = _network.Now;
+
+        Assert.IsType<TimeoutException>(Produce(100, MessageTraits.Default));
+
+        Assert.InRange((_network.Now - start).TotalSeconds, MaxQueueTime - 1, MaxQueueTime + 2);
+        _network.PassUntil(() => Ledger.Pending == 0, Seconds(MaxQueueTime));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Messages_of_Send_do_not_age_while_their_class_moves(bool hasKeys)
     {
         StartOnThinLink();
-        for (var i = 0; i < 60; i++)
-            A.Send("b", new byte[ChunkBytes], Bulk);
 
-        Pass(MaxQueueTime + 2);
+        for (var i = 0; i < 100; i++)
+            A.Send("b", Chunk(i), hasKeys ? new() { SupersedeKey = $"chunk {i}" } : MessageTraits.Default);
 
-        Assert.Equal(0, Ledger.Pending);
-        Assert.InRange(Ledger.Expired, 35, 45);
+        AssertStored(100);
+    }
+
+    [Fact]
+    public void Small_messages_behind_a_long_transfer_all_arrive()
+    {
+        StartOnThinLink();
+        _heartbeats = MessageClass.Normal;
+
+        Assert.Null(Produce(150, MessageTraits.Default));
+
+        AssertStored(150);
+    }
+
+    [Fact]
+    public void A_peer_that_is_always_too_slow_keeps_no_more_than_the_limit_in_bytes()
+    {
+        const int Limit = 2_000_000;
+        StartOnThinLink(more: $"max-queue-bytes = {Limit}");
+
+        for (var i = 0; i < 400; i++)
+        {
+            A.Send("b", Chunk(i));
+            Pass(0.5 / ChunksPerSecond);
+        }
+
+        // The messages of one max-queue-time fit, although they exceed the limit by a little.
+        Assert.InRange(A.GetMessages("b").QueuedBytes, Limit * 0.9, Limit * 1.1);
+        Assert.Equal(0, Ledger.Overflowed);
+        Assert.InRange(Ledger.Expired, 140, 180);
+    }
+
+    [Fact]
+    public void Messages_of_Send_expire_one_limit_after_the_last_acknowledgement_of_a_peer_that_dies()
+    {
+        StartOnThinLink();
+        for (var i = 0; i < 100; i++)
+            A.Send("b", Chunk(i));
+        Pass(2 * MaxQueueTime);
+        _network.Freeze("b");
+
+        Pass(MaxQueueTime - 1);
+        Assert.Equal(0, Ledger.Expired);
+        Pass(2);
+
+        Assert.Equal(0, A.GetMessages("b").Queued);
+        Assert.InRange(Ledger.Expired, 50, 65);
     }
 
     [Fact]
@@ -184,16 +262,24 @@ public sealed class SlowTransferTests : IDisposable
         Assert.InRange(standIn.Messages.Count, 20, 35);
     }
 
-    private void StartOnThinLink(int queueSize = 60)
+    private static byte[] Chunk(int number, int bytes = ChunkBytes)
     {
-        Start(TimeSpan.Zero, queueSize);
+        var chunk = new byte[bytes];
+        BitConverter.TryWriteBytes(chunk, number);
+        return chunk;
+    }
+
+    private void StartOnThinLink(int queueSize = 60, string more = "")
+    {
+        Start(TimeSpan.Zero, queueSize, more);
         _network.Limit("a", "b", ChunksPerSecond * ChunkBytes);
     }
 
-    private void Start(TimeSpan storesIn, int queueSize = 60)
+    private void Start(TimeSpan storesIn, int queueSize = 60, string more = "")
     {
         _network.Start("a", hocon: $$"""
             creto.circuit-breaker.fallback { max-queue-size = {{queueSize}}, max-queue-time = {{MaxQueueTime}}s }
+            creto.circuit-breaker.fallback { {{more}} }
             """);
         _network.Start("b", replica: node => Props.Create(() => new Store(_stored, storesIn, node.Time)));
         _network.Introduce();
@@ -205,9 +291,7 @@ public sealed class SlowTransferTests : IDisposable
     {
         for (var i = 0; i < count; i++)
         {
-            var chunk = new byte[bytes];
-            BitConverter.TryWriteBytes(chunk, i);
-            var call = A.SendAsync("b", chunk, traits).AsTask();
+            var call = A.SendAsync("b", Chunk(i, bytes), traits).AsTask();
             _network.Settle();
             _network.PassUntil(() => call.IsCompleted, Seconds(100), Beat);
             if (call.Exception is { } failure)
