@@ -80,15 +80,18 @@ public sealed class SlowTransferTests : IDisposable
     }
 
     [Fact]
-    public void A_call_does_not_wait_for_ever_behind_a_standing_backlog_of_other_messages()
+    public void Calls_pass_one_at_a_time_beside_a_standing_backlog_of_other_messages()
     {
-        StartOnThinLink();
+        StartOnThinLink(more: "max-queue-time = 300s");
         _network.Pass(Seconds(1), Refill);
 
-        var call = A.SendAsync("b", new byte[4]).AsTask();
-        _network.PassUntil(() => _stored.Count == 1, Seconds(2 * MaxQueueTime), Refill);
+        var calls = Enumerable.Range(0, 5).Select(i => A.SendAsync("b", Chunk(i, 4)).AsTask()).ToList();
+        _network.Pass(Seconds(1), Refill);
+        Assert.Equal(1, calls.Count(call => call.IsCompleted));
+        _network.PassUntil(() => _stored.Count == 5, Seconds(30), Refill); // The backlog takes 4 s for each.
 
-        Assert.True(call.IsCompletedSuccessfully);
+        Assert.Equal([0, 1, 2, 3, 4], _stored);
+        Assert.Equal((0, 0), (Ledger.Expired, Ledger.Overflowed));
 
         void Refill()
         {

@@ -114,7 +114,7 @@ internal sealed class WaitingSenders(
     private bool TryAdmit(Queue<Waiter> waiters, TimeSpan now, [NotNullWhen(true)] out Send? message)
     {
         bool EndsItsWait(Waiter waiter) => waiter.Message.Request!.IsOver || waiters == _unmeasured
-            || HasRoom(waiter) || IsOverdue(waiter, now);
+            || HasRoom(waiter) || MayPassAlone(waiter, now);
 
         while (waiters.TryPeek(out var first) && EndsItsWait(first))
         {
@@ -143,11 +143,11 @@ internal sealed class WaitingSenders(
         ? HasRoomAtRouter(waiter.Bytes)
         : limits.HasRoomFor(waiter.Message.Traits.Class, waiter.Bytes);
 
-    // A working peer may leave no room for longer than max-queue-time: other messages keep the queue full, or its
-    // target works through a long mailbox. Calls then pass one at a time, and each ack renews the next wait.
-    private bool IsOverdue(Waiter waiter, TimeSpan now) => now - waiter.Since >= node.Settings.Fallback.MaxQueueTime / 2
-        && view.Circuit.AdmitsFreely
-        && !queue.HasReserved(waiter.Message.Traits!.Class);
+    // Other messages may keep a working peer's queue full for ever, so calls then pass one at a time. If the target's
+    // mailbox is full, a call first waits for half of max-queue-time, because it is meant to slow its producer down.
+    private bool MayPassAlone(Waiter waiter, TimeSpan now) => view.Circuit.AdmitsFreely
+        && !queue.HasReserved(waiter.Message.Traits!.Class)
+        && (!queue.IsHolding || now - waiter.Since >= node.Settings.Fallback.MaxQueueTime / 2);
 
     private bool HasRoomAtRouter(int bytes)
     {
