@@ -66,6 +66,21 @@ public sealed class ServiceCommandTests : ThreeMembers
         Assert.Equal(["b", "c", "cache", Database], A.Circuits.GetPeers().Select(peer => peer.Peer.Value));
     }
 
+    [Fact]
+    public void An_unused_handle_gives_its_place_to_a_client_and_still_works()
+    {
+        Start($"{Members}\ncreto.quorum.max-unknown-peers = 1", "abc");
+        var handle = A.Circuits.For(Database);
+        var client = Network.Start("client").Circuits;
+
+        client.AddPeer("a", VirtualNode.AddressOf("a"));
+        client.Send("a", "request");
+        Pass(2);
+
+        Assert.Contains("request", A.Received.Messages);
+        Assert.True(handle.ExecuteAsync(static _ => Task.FromResult(7)).AsTask().IsCompletedSuccessfully);
+    }
+
     [Theory]
     [InlineData("report")]
     [InlineData("evidence")]

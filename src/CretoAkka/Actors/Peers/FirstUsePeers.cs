@@ -59,8 +59,8 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
         return vacancy == Vacancy.Free || leaving is not null;
     }
 
-    // Examines a limited number of peers, and returns one that is gone or else the idle one that was least recently
-    // used. An idle peer whose latest use failed is the last choice. Returns null if it finds none.
+    // Examines a limited number of peers, and returns one that is gone or has only a handle, or else the idle one that
+    // was least recently used. An idle peer whose latest use failed is the last choice. Returns null if it finds none.
     private CircuitGate? FindReplaceable(bool mustBeUnknown, bool mayBeIdle, TimeSpan now)
     {
         var called = calls.Called();
@@ -72,7 +72,7 @@ internal sealed class FirstUsePeers(CretoSettings settings, Func<PeerId, bool> i
             var helps = !mustBeUnknown || IsUnknown(gate);
             examined += helps ? 1 : 0;
             var mayLeave = helps && MayLeave(gate) && !called.Contains(gate);
-            if (mayLeave && IsGone(gate, now))
+            if (mayLeave && (IsGone(gate, now) || (mustBeUnknown && IsUnused(gate))))
                 return gate;
             _entries.RemoveFirst();
             _entries.AddLast(node); // Rotate the list, so that the next search starts with other peers.
