@@ -1,4 +1,6 @@
 using Akka.Actor;
+using Akka.Configuration;
+using Akka.Dispatch;
 using CretoAkka.Configuration;
 
 namespace CretoAkka.Tests.Sessions;
@@ -91,6 +93,44 @@ public sealed class MailboxLimitTests : IDisposable
         Assert.Equal(1, other.GetMessages("t").Ledger.Delivered);
     }
 
+    [Fact]
+    public void The_limit_holds_for_all_actors_together()
+    {
+        Start("", helper: _ => null, cost: 1000);
+        var second = T.System.ActorOf(Props.Create(() => new Worker(T.Time, Ms(1000), null, _done)), "second");
+
+        for (var i = 0; i < Jobs; i++)
+            A.Circuits.GetActor("t", i % 2 == 0 ? "/user/replica" : "/user/second").Tell(Job(i));
+        _network.Pass(Seconds(2));
+
+        Assert.InRange(Waiting(_worker) + Waiting(second), 90, 110);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void In_a_priority_mailbox_the_limit_stops_a_flood_but_no_peer_that_passes_a_backlog(bool isFlood)
+    {
+        Start($"""
+            large-first.mailbox-type = "{typeof(LargeFirstMailbox).AssemblyQualifiedName}"
+            akka.actor.deployment."/replica".mailbox = large-first
+            """, helper: _ => null, cost: 2);
+        for (var i = 0; i < 3000 && !isFlood; i++)
+            _worker.Tell(BitConverter.GetBytes(-1));
+        var sent = 0;
+
+        _network.Pass(Seconds(2), () =>
+        {
+            for (var i = 0; i < (isFlood ? 20 : 2); i++)
+                A.Circuits.Send("t", Job(sent++));
+        });
+
+        Assert.Equal(isFlood, T.Warnings.Any(line => line.Contains("a must keep", StringComparison.Ordinal)));
+        Assert.InRange(isFlood ? Waiting(_worker) : sent - _done.Count(number => number >= 0), 0, 110);
+    }
+
+    private static int Waiting(IActorRef actor) => ((ActorRefWithCell)actor).Underlying.NumberOfMessages;
+
     private void Start(string hocon, Func<VirtualNode, IActorRef?> helper, bool isTarget = true, int cost = 10)
     {
         var settings = CretoConfiguration.Reference.WithText(hocon, "t.conf").ToSettings();
@@ -116,8 +156,7 @@ public sealed class MailboxLimitTests : IDisposable
         Assert.Equal(Enumerable.Range(0, Jobs), _done);
     }
 
-    private void Measure() =>
-        _mostWaiting = Math.Max(_mostWaiting, ((ActorRefWithCell)_worker).Underlying.NumberOfMessages);
+    private void Measure() => _mostWaiting = Math.Max(_mostWaiting, Waiting(_worker));
 
     private static byte[] Job(int number) => [.. BitConverter.GetBytes(number), .. new byte[10_000]];
 
@@ -133,6 +172,12 @@ public sealed class MailboxLimitTests : IDisposable
                 await worked.Task;
                 done.Add(BitConverter.ToInt32(job));
             });
+    }
+
+    private sealed class LargeFirstMailbox(Settings settings, Config config)
+        : UnboundedStablePriorityMailbox(settings, config)
+    {
+        protected override int PriorityGenerator(object message) => message is byte[] { Length: > 4 } ? 0 : 1;
     }
 
     // Passes a question on in its own name, and the answer back.

@@ -25,7 +25,7 @@ internal sealed class MailboxLimit(ICircuitView view, NodeContext node)
     public void Add(IActorRef actor, int bytes)
     {
         if (!_recipients.TryGetValue(actor, out var recipient))
-            _recipients[actor] = recipient = new();
+            _recipients[actor] = recipient = new(LiveActor.Of(actor) is { MayReorder: true });
         bytes += FallbackSettings.MessageOverhead;
         recipient.Added = (recipient.Added.Messages + 1, recipient.Added.Bytes + bytes);
         _unreadBytes += bytes;
@@ -60,9 +60,10 @@ internal sealed class MailboxLimit(ICircuitView view, NodeContext node)
         node.MessageLog.MailboxLimit(view.Peer.Id, _recipients.MaxBy(pair => pair.Value.Share.Bytes).Key.Path);
     }
 
-    private sealed class Recipient
+    // In a priority mailbox, only what must still be waiting counts, or a peer would pay for the backlog of others.
+    private sealed class Recipient(bool mayReorder)
     {
-        public MailboxShare Share { get; } = new();
+        public MailboxShare Share { get; } = new(isServedFirst: mayReorder);
 
         /// <summary>The messages since the last reading.</summary>
         public (int Messages, long Bytes) Added { get; set; }
