@@ -28,4 +28,16 @@ public sealed class DrainRateTests : ThreeMembers
         Drain();
         Assert.Equal(Enumerable.Range(0, sent), Numbers);
     }
+
+    [Fact]
+    public void The_drain_rate_leaves_a_burst_after_a_rest_alone()
+    {
+        Start(Members + "\ncreto.circuit-breaker.fallback.drain-rate = 100", "abc");
+        Pass(5.3);
+
+        Send(0, 10_000);
+        Pass(1);
+
+        Assert.Equal(10_000, Numbers.Count());
+    }
 }

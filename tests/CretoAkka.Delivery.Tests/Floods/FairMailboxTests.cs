@@ -93,6 +93,18 @@ public sealed class FairMailboxTests : BusyTarget
     }
 
     [Fact]
+    public void The_question_of_an_orderly_stop_waits_for_the_backlog_before_it()
+    {
+        Flood();
+        var answers = T.System.ActorOf(Props.Create(() => new Counter(this)));
+
+        T.Replica.Tell(new Identify(T.Replica), answers);
+        Pass(1);
+
+        Assert.Equal(["answered after 1000"], Texts);
+    }
+
+    [Fact]
     public void A_restart_and_a_stash_lose_nothing_and_keep_the_order()
     {
         Flood();
@@ -147,5 +159,11 @@ public sealed class FairMailboxTests : BusyTarget
         Start(Fair);
         Send("a", 1000);
         Pass(0.3);
+    }
+
+    private sealed class Counter(FairMailboxTests test) : UntypedActor
+    {
+        protected override void OnReceive(object message) =>
+            test.Handled.Add(($"answered after {test.Numbers.Count()}", test.Network.Now));
     }
 }
