@@ -27,6 +27,24 @@ public sealed class FloodLogTests : BusyTarget
         Assert.Equal(mailbox == Default, line.Contains(Fair, StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(Default, "from b wait", "whether fewer messages of another peer take the actor's time")]
+    [InlineData(Fair, "from a wait", "why that peer sends more than the actor can handle")]
+    public void Only_the_fair_mailbox_can_tell_a_few_costly_messages_from_many_cheap_ones(
+        string mailbox, string named, string advice)
+    {
+        Start(mailbox, milliseconds: 20);
+
+        Pass(20, () =>
+        {
+            Network.Nodes["a"].Circuits.Send("t", new byte[1000]);
+            for (var i = 0; i < 3; i++)
+                Network.Nodes["b"].Circuits.Send("t", "vote");
+        });
+
+        Assert.All([named, advice], part => Assert.Contains(part, Assert.Single(Lines), StringComparison.Ordinal));
+    }
+
     [Fact]
     public void A_peer_that_outruns_a_slow_actor_with_a_few_large_messages_is_named()
     {

@@ -44,8 +44,9 @@ internal sealed class TargetWatch(Peer peer, NodeContext node, SessionPolicy pol
         if (_monitor is { IsFlooded: true })
         {
             peer.FloodedAt = now;
-            var blocksOthers = _actor is { MayReorder: false, Queue: not FairMailbox };
-            node.MessageLog.Flood(peer.Id, target!.Path, _monitor.Share.Messages, blocksOthers);
+            var isFair = _actor!.Queue is FairMailbox;
+            var isInOrder = !isFair && !_actor.MayReorder;
+            node.MessageLog.Flood(peer.Id, target!.Path, _monitor.Share.Messages, isFair, isInOrder);
         }
         if (State == MailboxState.Stuck && before != State)
         {
