@@ -152,8 +152,10 @@ internal sealed class ClassQueue<TItem>(
     {
         if (!_hold.TryBeginAgeCheck(policy.MaxAge, now))
             return;
-        foreach (var message in Reserved().Concat(Unreserved()))
+        foreach (var message in Reserved())
             _hold.ReleaseIfOld(message, now - AgesFrom(message), policy.MaxAge);
+        foreach (var message in Unreserved()) // Its whole wait counts as soon as the queue exceeds its limit in bytes.
+            _hold.ReleaseIfOld(message, now - message.EnqueuedAt, policy.MaxAge);
     }
 
     /// <summary>Returns the time from which the maximum age of a message counts.</summary>

@@ -394,7 +394,7 @@ public static class CircuitProtocol
     /// <summary>The message is queued. <see cref="MessageEnded"/> reports its outcome later.</summary>
     /// <param name="Peer">The peer that the message is for.</param>
     /// <param name="Position">The position of the message in the queue, starting at 1.</param>
-    /// <param name="Expires">The maximum time that the message stays queued.</param>
+    /// <param name="Expires">The maximum time that the message stays queued if its peer acknowledges nothing.</param>
     public sealed record Queued(PeerId Peer, int Position, TimeSpan Expires) : IReply;
 
     /// <summary>

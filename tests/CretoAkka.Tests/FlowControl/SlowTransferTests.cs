@@ -215,6 +215,67 @@ public sealed class SlowTransferTests : IDisposable
         AssertStored(150);
     }
 
+    [Theory]
+    [InlineData(35, false)]
+    [InlineData(100, true)]
+    public void Only_the_messages_of_Send_count_towards_the_limit_in_bytes_and_age_above_it(int sent, bool expire)
+    {
+        StartOnThinLink(more: "max-queue-bytes = 2000000");
+        Assert.Null(Produce(40, MessageTraits.Default));
+
+        for (var i = 40; i < 40 + sent; i++)
+            A.Send("b", Chunk(i));
+        _network.PassUntil(() => Ledger.Pending == 0, Seconds(100));
+
+        Assert.Equal(Enumerable.Range(0, 40), _stored.Take(40));
+        Assert.Equal(expire, Ledger.Expired > 0);
+    }
+
+    [Fact]
+    public void Old_messages_that_have_not_aged_overflow_and_do_not_count_as_expired()
+    {
+        StartOnThinLink(queueSize: 10, "grace-period = 0s");
+        for (var i = 0; i < 100; i++)
+            A.Send("b", Chunk(i));
+        Pass(2 * MaxQueueTime);
+
+        A.ForceOpen("b");
+        Pass(6);
+
+        Assert.Equal(0, Ledger.Expired);
+        Assert.InRange(Ledger.Overflowed, 40, 55);
+    }
+
+    [Fact]
+    public void A_call_still_waits_if_a_full_mailbox_holds_other_messages_back()
+    {
+        FillMailbox(queueSize: 10);
+        for (var i = 20; i < 40; i++)
+            A.Send("b", Chunk(i), new() { SupersedeKey = $"chunk {i}" });
+        _network.Settle();
+
+        var call = A.SendAsync("b", Chunk(40)).AsTask();
+        Pass((MaxQueueTime / 2) - 1);
+        Assert.False(call.IsCompleted);
+
+        AssertStored(41);
+    }
+
+    [Fact]
+    public void No_held_message_of_Send_waits_for_the_whole_limit_although_others_are_acknowledged()
+    {
+        FillMailbox();
+
+        for (var i = 20; i < 60; i++)
+        {
+            A.Send("b", Chunk(i), new() { SupersedeKey = $"chunk {i}" });
+            Pass(1);
+            Assert.InRange(A.GetMessages("b").Queued, 0, MaxQueueTime - 1);
+        }
+
+        AssertStored(60);
+    }
+
     [Fact]
     public void A_peer_that_is_always_too_slow_keeps_no_more_than_the_limit_in_bytes()
     {
@@ -270,6 +331,14 @@ public sealed class SlowTransferTests : IDisposable
         var chunk = new byte[bytes];
         BitConverter.TryWriteBytes(chunk, number);
         return chunk;
+    }
+
+    private void FillMailbox(int queueSize = 60)
+    {
+        Start(storesIn: Seconds(2), queueSize);
+        for (var i = 0; i < 20; i++)
+            A.Send("b", Chunk(i));
+        Pass(3);
     }
 
     private void StartOnThinLink(int queueSize = 60, string more = "")
