@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Text.Json.Serialization;
 
 namespace CretoAkka.Core.Circuits;
 
@@ -785,5 +786,6 @@ public sealed record RememberedCircuit(
     TimeSpan Left, int BackoffExponent, TransitionCause TripCause, FailureCause LastFailure, bool IsSessionSilent)
 {
     /// <summary>Whether calls without an answer opened the circuit, so that calls may probe it early.</summary>
+    [JsonInclude]
     internal bool AllowsEarlyProbes { get; init; }
 }

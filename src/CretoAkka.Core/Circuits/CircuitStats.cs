@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace CretoAkka.Core.Circuits;
 
 /// <summary>A snapshot of one circuit: its current state, and its counters since it was created. Immutable.</summary>
@@ -106,6 +108,7 @@ public readonly record struct CircuitOutage
     public FailureCause Failure { get; init; }
 
     /// <summary>The name of the exception's type, if a call that threw began the outage.</summary>
+    [JsonInclude]
     internal string? ErrorType { get; init; }
 
     /// <summary>The number of times that the circuit was half-open and opened again.</summary>

@@ -2,6 +2,7 @@ using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Latency;
 using CretoAkka.Quorums;
+using System.Text.Json.Serialization;
 
 namespace CretoAkka;
 
@@ -64,15 +65,19 @@ public sealed record PeerReport(
     public long ReceivedBytes { get; init; }
 
     /// <summary>Whether the quarantine is the peer's, so that this process is the one to restart.</summary>
+    [JsonInclude]
     internal bool HasQuarantinedThisNode { get; init; }
 
     /// <summary>Whether the peer was added as an actor, which has no session whatever its settings say.</summary>
+    [JsonInclude]
     internal bool IsActor { get; init; }
 
     /// <summary>Whether the peer sends more than an actor of this node can handle.</summary>
+    [JsonInclude]
     internal bool IsFlooding { get; init; }
 
     /// <summary>The path on this node at which the peer's messages find no actor. It is unchecked text.</summary>
+    [JsonInclude]
     internal string? MissingTarget { get; init; }
 
     /// <summary>
