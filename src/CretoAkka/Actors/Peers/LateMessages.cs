@@ -17,6 +17,19 @@ namespace CretoAkka.Peers;
 internal sealed class LateMessages(IActorRef supervisor, StopTally tally)
     : DirectActorRef(supervisor.Path / "late-messages", provider: null)
 {
+    private int _awaitedLoggers;
+    private ILoggingAdapter? _logOfNextDrop;
+
+    /// <summary>Reports that the supervisor has stopped although the actor system goes on.</summary>
+    public void OnEarlyStop(ILoggingAdapter log)
+    {
+        log.Error(
+            "The circuits have been stopped although the actor system runs, so no message leaves or arrives. Do not "
+            + "stop {Supervisor}, as a PoisonPill to /user/* does. Restart this node",
+            supervisor.Path.ToStringWithoutAddress());
+        Volatile.Write(ref _logOfNextDrop, log);
+    }
+
     /// <summary>Begins to listen. Calling it again changes nothing.</summary>
     public void Listen(ExtendedActorSystem system)
     {
@@ -32,11 +45,32 @@ internal sealed class LateMessages(IActorRef supervisor, StopTally tally)
             case DeadLetter { Message: ICommand command and (Send or Relay), Recipient.Path: var path }
                 when path.Equals(supervisor.Path) || supervisor.Path.Equals(path.Parent):
                 tally.Add(command.Peer, count: 1);
+                Interlocked.Exchange(ref _logOfNextDrop, null)?.Warning(
+                    "Messages for {Peer} and all other peers are dropped, because the circuits have been stopped. "
+                    + "Restart this node",
+                    command.Peer);
                 break;
             case TerminationHook:
                 tally.Log();
-                sender.Tell(TerminationHookDone.Instance, this);
+                AwaitLoggers(guardian: sender);
+                break;
+            case ActorIdentity { MessageId: IActorRef guardian } when Interlocked.Decrement(ref _awaitedLoggers) == 0:
+                guardian.Tell(TerminationHookDone.Instance, this);
                 break;
         }
     }
+
+    // Akka stops the loggers next, and a stopped logger passes the rest of its mailbox to the console.
+    private void AwaitLoggers(IActorRef guardian)
+    {
+        var loggers = tally.HasWarned ? LoggersOf(guardian) : [];
+        _awaitedLoggers = loggers.Count;
+        loggers.ForEach(logger => logger.Tell(new Identify(guardian), this));
+        if (loggers.Count == 0)
+            guardian.Tell(TerminationHookDone.Instance, this);
+    }
+
+    // Akka names them "log1-DefaultLogger" and so on.
+    private static List<IActorRef> LoggersOf(IActorRef guardian) => [.. ((ActorRefWithCell)guardian).Children
+        .Where(static child => child.Path.Name is ['l', 'o', 'g', >= '0' and <= '9', ..])];
 }

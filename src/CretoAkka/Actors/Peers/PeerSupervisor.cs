@@ -134,6 +134,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         _late.Listen((ExtendedActorSystem)Context.System); // In case there was no flush.
         _peers.EndMessages();
         _node.MessageLog.AtStop.OnFlushOver();
+        _node.MessageLog.AtStop.LogIfUnflushed();
         _node.MessageLog.Flush();
     }
 

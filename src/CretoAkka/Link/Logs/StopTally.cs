@@ -19,6 +19,8 @@ internal sealed class StopTally(ILoggingAdapter log)
     private bool _isFlushOver;
     private long _late;
 
+    public bool HasWarned { get; private set; }
+
     public void Add(PeerId peer, int count)
     {
         lock (_lock)
@@ -35,7 +37,17 @@ internal sealed class StopTally(ILoggingAdapter log)
             _isFlushOver = true;
     }
 
-    /// <summary>Logs one warning for all messages. Call it when the application's actors have stopped.</summary>
+    /// <summary>Logs at once if the flush has left messages behind, because the stop may never end.</summary>
+    public void LogIfUnflushed()
+    {
+        lock (_lock)
+        {
+            if (_counts.Values.Sum() > _late)
+                Log();
+        }
+    }
+
+    /// <summary>Logs one warning for all messages that no earlier warning has counted.</summary>
     public void Log()
     {
         lock (_lock)
@@ -52,6 +64,8 @@ internal sealed class StopTally(ILoggingAdapter log)
                 "This node has stopped, and dropped {Count} of its messages that were not acknowledged: {Peers}. "
                 + "{Advice}",
                 total, string.Join(", ", _counts.Count > MaxNamed ? peers.Append("...") : peers), advice);
+            _counts.Clear();
+            (_late, HasWarned) = (0, true);
         }
     }
 }
