@@ -236,11 +236,9 @@ public sealed partial class PeerCircuits
     {
         var (liveness, now) = (gate.Peer.Liveness, gate.Now);
         var lastAnswerAt = new[] { liveness.LastAckAt, gate.Latency.LastAnswer }.Max();
-        // While calls or reports keep the circuit open, the markers and pings of the session get no permits.
-        var lacksPermits = gate.Peer.IsPinged && gate.Circuit is
-        {
-            State: not CircuitState.Closed, Mode: CircuitMode.Automatic, OpenedBy: not OutcomeSource.Session,
-        };
+        // While the circuit is open, the markers and pings of the session get no permits.
+        var lacksPermits = gate.Peer.IsPinged
+            && gate.Circuit is { State: not CircuitState.Closed, Mode: CircuitMode.Automatic };
         var waited = now - (lacksPermits ? liveness.AskedAt : liveness.SilentSince);
         var isOverdue = waited > (gate.Latency.Session ?? gate.Latency).Timeout
             && waited > Settings.Session.MinTimeout;

@@ -39,6 +39,27 @@ public sealed class SilentPeerTests : IDisposable
         _network.PassUntil(() => !B.IsSilent, Seconds(10));
     }
 
+    [Theory]
+    [InlineData(2)]
+    [InlineData(5)]
+    public void A_peer_that_hangs_after_some_stalls_is_silent_at_once_but_never_while_it_answers(int stalls)
+    {
+        StartB();
+        for (var stall = 0; stall < stalls; stall++)
+        {
+            _network.Nodes["b"].IsPaused = true;
+            _network.Pass(Seconds(3), () => A.Send("b", "vote"));
+            _network.Nodes["b"].IsPaused = false;
+            _network.Pass(Seconds(0.2));
+            _network.Pass(Seconds(0.8), () => Assert.False(B.IsSilent));
+        }
+        Assert.NotEqual(CircuitState.Closed, B.Stats.State);
+
+        _network.Nodes["b"].IsPaused = true;
+
+        _network.PassUntil(() => B.SilentFor is not null, Seconds(2));
+    }
+
     [Fact]
     public void Calls_that_time_out_do_not_make_a_peer_silent_until_its_session_stops_answering()
     {
