@@ -80,13 +80,21 @@ groups:
           runbook_url: '{{ with $externalLabels.runbook }}{{ . }}{{ else }}docs/runbook.md{{ end }}#quorumlost'
 
       # Where nothing is tolerated at all (fewer than four nodes, byzantine) there is no slack to lose. The second part
-      # is true if no node reaches a quorum: then all of them may seem to be cut off.
+      # is true if a member is missing, and the heaviest of the others would cost the quorum. The third is true if no
+      # node reaches a quorum: then all of them may seem to be cut off.
       - alert: QuorumAtRisk
         expr: |
           count by (job, namespace) (
             (instance:circuit_breaker_quorum_slack:weight <= 0
               and on (job, namespace, instance)
               sum by (job, namespace, instance) (circuit_breaker_quorum_weight{part=~"cut-off|suspected"}) > 0)
+            unless on (job, namespace, instance) circuit_breaker_local_isolation == 1)
+          or
+          count by (job, namespace) (
+            (circuit_breaker_quorum_weight{part="reached"}
+                < ignoring (part) circuit_breaker_quorum_weight{part="members"})
+              - ignoring (part) circuit_breaker_quorum_weight{part="heaviest"}
+              < ignoring (part) circuit_breaker_quorum_weight{part="quorum"}
             unless on (job, namespace, instance) circuit_breaker_local_isolation == 1)
           or
           max by (job, namespace) (

@@ -174,6 +174,60 @@ tests:
               summary: "The group circuits tolerates not one faulty member more"
               runbook_url: docs/runbook.md#quorumatrisk
 
+  - name: QuorumAtRisk fires where the heaviest reached member would cost the quorum
+    interval: 1m
+    input_series:
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-1", part="members"}'
+        values: '40x3'
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-1", part="reached"}'
+        values: '30x3'
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-1", part="heaviest"}'
+        values: '10x3'
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-1", part="quorum"}'
+        values: '27x3'
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: QuorumAtRisk
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              job: circuits
+            exp_annotations:
+              summary: "The group circuits tolerates not one faulty member more"
+              runbook_url: docs/runbook.md#quorumatrisk
+
+  - name: QuorumAtRisk does not fire where the others are a quorum without the heaviest
+    interval: 1m
+    input_series:
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-1", part="members"}'
+        values: '70x3'
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-1", part="reached"}'
+        values: '60x3'
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-1", part="heaviest"}'
+        values: '10x3'
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-1", part="quorum"}'
+        values: '50x3'
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: QuorumAtRisk
+        exp_alerts: []
+
+  - name: QuorumAtRisk does not fire where one member is indispensable and all are reached
+    interval: 1m
+    input_series:
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-1", part="members"}'
+        values: '40x3'
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-1", part="reached"}'
+        values: '40x3'
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-1", part="heaviest"}'
+        values: '20x3'
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-1", part="quorum"}'
+        values: '27x3'
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: QuorumAtRisk
+        exp_alerts: []
+
   - name: QuorumAtRisk does not fire where one more may fail
     interval: 1m
     input_series:

@@ -77,7 +77,8 @@ internal sealed record QuorumJson(
     {
         if (stats.Membership is not { } members)
             return null;
-        var isAtRisk = stats.IsLocalIsolationSuspected || (stats.Margin <= 0 && (stats.Used > 0 || isAnySuspected));
+        var isAtRisk = stats.IsLocalIsolationSuspected || (stats.Margin <= 0 && (stats.Used > 0 || isAnySuspected))
+            || (stats.Reached < members.Rule.Total && stats.Reached - stats.Heaviest < members.Rule.Quorum);
         var alert = stats.Reached < members.Rule.Quorum ? Alerts.QuorumLost : isAtRisk ? Alerts.QuorumAtRisk : null;
         return new QuorumJson(
             members.Epoch,

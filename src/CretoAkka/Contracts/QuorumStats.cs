@@ -48,4 +48,12 @@ public sealed record QuorumStats(
 
     /// <summary>Whether this node reaches a quorum. Also true if no members are declared.</summary>
     public bool IsQuorumReached => Membership is null || Reached >= Membership.Rule.Quorum;
+
+    /// <summary>The most weight that one more failure can take away. Null if no members are declared.</summary>
+    internal long? Heaviest => Membership?.Weights.ExceptBy(Missing.Select(peer => peer.Value), member => member.Key)
+        .Select(member => member.Value).DefaultIfEmpty().Max();
+
+    /// <summary>Returns the total weight of the members among some peers.</summary>
+    internal Int128 WeightOf(IEnumerable<PeerId> peers) =>
+        peers.Aggregate(Int128.Zero, (sum, peer) => sum + (Membership?.WeightOf(peer.Value) ?? 0));
 }

@@ -38,6 +38,7 @@ public static class NodeCatalogue
         Weight("limit", f => f.Quorum.Limit),
         Weight("cut-off", f => f.Quorum.Used),
         Weight("reached", f => f.Quorum.Reached),
+        Weight("heaviest", f => f.Quorum.Heaviest),
         Weight("suspected", f => f.Suspected),
         Weight("charged", f => f.Charged),
         Now("local_isolation", "1",

@@ -33,11 +33,8 @@ public sealed record NodeFacts
     /// The total weight of the suspected members. A suspected member is failing, but is not isolated because the
     /// isolation budget does not allow it.
     /// </summary>
-    public Int128 Suspected => WeightOf(Quorum.Suspected);
+    public Int128 Suspected => Quorum.WeightOf(Quorum.Suspected);
 
     /// <summary>The weight of the members that are proven faulty.</summary>
-    public Int128 Charged => WeightOf(Quorum.Charged);
-
-    private Int128 WeightOf(IEnumerable<PeerId> peers) =>
-        peers.Aggregate(Int128.Zero, (sum, peer) => sum + (Quorum.Membership?.WeightOf(peer.Value) ?? 0));
+    public Int128 Charged => Quorum.WeightOf(Quorum.Charged);
 }
