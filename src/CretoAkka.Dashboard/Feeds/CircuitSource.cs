@@ -56,6 +56,7 @@ internal sealed class CircuitSource(
                 Page = options.PagePath,
             };
         var (peers, quorum) = (found.GetPeers(), found.GetQuorum());
+        var areTooManyFaulty = quorum.WeightOf(quorum.Charged) > quorum.Membership?.Rule.Faulty;
         return new NodeJson(
             found.Self.Value,
             found.Instance,
@@ -74,11 +75,12 @@ internal sealed class CircuitSource(
         CircuitJson Read(PeerReport peer)
         {
             var (isCharged, fault) = (quorum.Charged.Contains(peer.Peer), Timeline.EvidenceAgainst(peer.Peer));
-            var recent = Timeline.Recent.Of(peer);
+            var (recent, evidence) = (Timeline.Recent.Of(peer), isCharged ? PlainWords.Of(fault) : null);
+            var isUnsafe = areTooManyFaulty && isCharged && quorum.WeightOf([peer.Peer]) > 0;
             return CircuitReading.Read(peer, quorum.Membership) with
             {
                 Evidence = isCharged ? fault?.ToString() ?? "Reported" : null,
-                Trouble = Troubles.Of(peer, isCharged ? PlainWords.Of(fault) : null, recent, Timeline.Outages, runbook),
+                Trouble = Troubles.Of(peer, evidence, isUnsafe, recent, Timeline.Outages, runbook),
                 Lately = recent,
                 Via = peer.Via?.Value,
                 Client = peer.IsClient,

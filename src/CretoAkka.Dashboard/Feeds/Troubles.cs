@@ -6,22 +6,25 @@ namespace CretoAkka.Dashboard.Feeds;
 /// <summary>Diagnoses a peer, and chooses the matching alert.</summary>
 internal static class Troubles
 {
+    private const int MinFailures = 5;
+
     /// <summary>Returns the peer's problem, or null if the peer is healthy.</summary>
     /// <param name="peer">The current state and statistics of the peer's circuit.</param>
     /// <param name="evidence">The peer's proven fault in words, or null if there is no evidence against it.</param>
+    /// <param name="isUnsafe">Whether the peer is one of more than f members that are proven faulty.</param>
     /// <param name="recent">The peer's activity over the last minute, or null if it is not known.</param>
     /// <param name="dates">Provides the start times of the peer's outages.</param>
     /// <param name="runbook">The URL or path of the runbook, used for the link to the alert's section.</param>
     public static TroubleJson? Of(
-        PeerReport peer, string? evidence, RecentActivityJson? recent, OutageDates dates, string runbook)
+        PeerReport peer, string? evidence, bool isUnsafe, RecentActivityJson? recent, OutageDates dates, string runbook)
     {
         var outage = peer.Stats.Outage;
         var dated = dates.Date(peer.Peer, peer.Stats);
         var flapping = peer.IsClient ? null : dates.FlappingSince(peer.Peer);
         var alert = peer.Stats switch
         {
-            _ when evidence is not null => Alerts.SafetyAlarm,
-            { Mode: CircuitMode.Quarantined } => Alerts.SafetyAlarm,
+            _ when isUnsafe => Alerts.SafetyAlarm,
+            _ when evidence is not null || peer.Stats.Mode == CircuitMode.Quarantined => Alerts.Quarantined,
             not { State: CircuitState.Closed, IsSuspected: false } when peer.IsClient => null,
             { IsSuspected: true } => Alerts.PeerSuspected,
             _ when flapping is not null => Alerts.CircuitFlapping,
@@ -30,6 +33,8 @@ internal static class Troubles
             _ when recent is { Lost: > 0 } => Alerts.MessagesLost,
             _ when peer.IsFlooding => Alerts.PeerFlooding,
             _ when recent is { OverLimit: > 0 } => Alerts.CallLimitReached,
+            _ when recent is { Failures: >= MinFailures, SuccessRate: <= 0.5, SuccessRateSinceOutage: <= 0.5 }
+                && !peer.IsClient => Alerts.PeerFailing,
             _ when peer.Via is not null => Alerts.LinkCut,
             _ => null,
         };
@@ -52,6 +57,7 @@ internal static class Troubles
         Alerts.MessagesLost => "messages did not arrive; the log says why",
         Alerts.PeerFlooding => "it sends more than this node can handle",
         Alerts.CallLimitReached => "too many calls wait for it",
+        Alerts.PeerFailing => "at least half of its calls fail",
         Alerts.LinkCut => "the direct link has failed",
         _ => "",
     };

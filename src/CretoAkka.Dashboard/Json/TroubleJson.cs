@@ -70,8 +70,10 @@ internal static class Alerts
     public const string CircuitFlapping = nameof(CircuitFlapping);
     public const string LinkCut = nameof(LinkCut);
     public const string MessagesLost = nameof(MessagesLost);
+    public const string PeerFailing = nameof(PeerFailing);
     public const string PeerFlooding = nameof(PeerFlooding);
     public const string PeerSuspected = nameof(PeerSuspected);
+    public const string Quarantined = nameof(Quarantined);
     public const string QueueOverflowing = nameof(QueueOverflowing);
     public const string QuorumAtRisk = nameof(QuorumAtRisk);
     public const string QuorumLost = nameof(QuorumLost);

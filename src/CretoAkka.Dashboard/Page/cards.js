@@ -8,6 +8,7 @@ import { sinceOf, whatToDo } from "./trouble.js";
 
 const modeWords = new Map([
   ["Automatic", "automatic"], ["ObserveOnly", "observe-only"], ["Off", "mode off"], ["ForcedClosed", "forced closed"],
+  ["Quarantined", "by evidence"],
 ]);
 
 const classes = ["critical", "normal", "bulk"];

@@ -10,6 +10,7 @@ export const positions = {
   detoured: { word: "Detour", tone: "half" },
   losing: { word: "Messages lost", tone: "suspected" },
   flooding: { word: "Flooding", tone: "suspected" },
+  failing: { word: "Failing", tone: "suspected" },
   limited: { word: "Calls refused", tone: "suspected" },
   notHeard: { word: "No answer yet", tone: "idle" },
   silent: { word: "No answer", tone: "suspected" },
@@ -32,6 +33,7 @@ export function positionOf(circuit) {
   if (circuit.suspected) return positions.suspected;
   if (circuit.trouble?.alert === "PeerFlooding") return positions.flooding;
   if (circuit.lately?.overLimit) return positions.limited;
+  if (circuit.trouble?.alert === "PeerFailing") return positions.failing;
   if (circuit.via) return positions.detoured;
   if (circuit.reach === "NotHeard") return positions.notHeard;
   return circuit.mode === "ObserveOnly" ? positions.observed : positions.closed;

@@ -91,6 +91,7 @@ internal static class CircuitHealth
         orderby peer.Reach descending
         group peer.Peer by peer switch
         {
+            { Stats.Mode: CircuitMode.Quarantined } => "Quarantined as proven faulty",
             { Reach: PeerReach.CutOff } => "Cut off",
             { Reach: PeerReach.NotHeard, Stats.Mode: CircuitMode.Automatic } => "No answer yet",
             _ => Word(peer),

@@ -100,6 +100,7 @@ internal static class CircuitText
         { Suspected: true } => "Suspected",
         { Trouble.Alert: "PeerFlooding" } => "Flooding",
         { Lately.OverLimit: > 0 and var refused } => Text($"Calls refused: {refused}"),
+        { Trouble.Alert: "PeerFailing" } => "Failing",
         { Via: { } carrier } => $"Detour via {carrier}",
         { Reach: "NotHeard" } => "No answer yet",
         { Mode: "ObserveOnly" } => "Observed",
