@@ -2,7 +2,7 @@
 
 import { el, setHidden } from "./dom.js";
 import {
-  detour, isTroubled, lately, positionOf, silence, undelivered, whyOf, withoutClients, worst,
+  detour, isReached, isTroubled, lately, positionOf, silence, undelivered, whyOf, withoutClients, worst,
 } from "./circuit.js";
 import { plural, time, when } from "./format.js";
 
@@ -18,10 +18,11 @@ export class Troubles {
   }
 
   render(streams, own) {
-    const all = troublesOf(streams, own);
+    const blind = blindOf(streams);
+    const all = troublesOf(streams, own, blind);
     this.count = all.length;
     setHidden(this.root, all.length === 0);
-    const rows = all.slice(0, SHOWN).map((trouble) => textsOf(trouble, streams, own.state?.runbook));
+    const rows = all.slice(0, SHOWN).map((trouble) => textsOf(trouble, streams, blind, own.state?.runbook));
     const more = all.length - rows.length;
     const key = JSON.stringify([rows, more]);
     if (key === this.key) return;
@@ -31,7 +32,8 @@ export class Troubles {
 }
 
 // One for each peer, however many nodes say so. The peer that most nodes have trouble with comes first.
-function troublesOf(streams, own) {
+function troublesOf(streams, own, blindStreams) {
+  const isBlind = (stream) => blindStreams.has(stream);
   const of = new Map();
   for (const stream of [own, ...streams.filter((s) => s !== own && !isBlind(s)), ...streams.filter(isBlind)]) {
     for (const circuit of troubledOf(stream)) {
@@ -54,22 +56,29 @@ const troubledOf = (stream) =>
 const isMissed = (circuit) => circuit.state !== "Closed" || circuit.suspected;
 
 // Who has trouble with most others has it itself: that is one trouble, and not one for each of them.
-function isBlind(stream) {
-  const troubled = troubledOf(stream).filter(isMissed).length;
-  return troubled > 1 && troubled > withoutClients(stream.state.circuits).length / 2;
+// But a node is not to blame if no other node sees those peers either.
+function blindOf(streams) {
+  const running = streams.filter((stream) => stream.flow === "live" && stream.state?.running);
+  const alive = new Set(running.flatMap(({ said, state }) =>
+    [said, ...state.circuits.filter(isReached).map((circuit) => circuit.peer)]));
+  return new Set(running.filter((stream) => {
+    const missed = troubledOf(stream).filter(isMissed);
+    return missed.length > 1 && missed.length > withoutClients(stream.state.circuits).length / 2
+      && missed.some((circuit) => alive.has(circuit.peer));
+  }));
 }
 
 const reachOf = ({ state }) =>
   `reaches ${state.circuits.filter((c) => !isMissed(c)).length} of ${plural(state.circuits.length, "peer", "peers")}`;
 
-function textsOf({ circuit, now, observers, blind }, streams, runbook) {
+function textsOf({ circuit, now, observers, blind }, streams, blindStreams, runbook) {
   if (blind) {
     const word = blind.state.seemsCutOff ? "Cut off" : "Misses peers";
     return { peer: blind.name, word, tone: "half", why: `it ${reachOf(blind)}`, facts: [] };
   }
   const { trouble } = circuit;
   const position = positionOf(circuit);
-  const itself = streams.find((s) => s.said === circuit.peer && isBlind(s));
+  const itself = streams.find((s) => s.said === circuit.peer && blindStreams.has(s));
   return {
     peer: circuit.peer,
     word: position.word,

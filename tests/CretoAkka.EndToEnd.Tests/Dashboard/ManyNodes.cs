@@ -28,15 +28,16 @@ internal sealed class ManyNodes : IAsyncDisposable
     /// <summary>The nodes' addresses, for <c>creto.dashboard.nodes</c>.</summary>
     public IReadOnlyList<string> Addresses => [.. _app.Urls];
 
-    /// <summary>The peer whose circuit is open on all nodes, or null.</summary>
+    /// <summary>The peers whose circuits are open on all nodes, with spaces between them.</summary>
     public string? Open { get; set; }
 
     /// <summary>Starts the server.</summary>
     /// <param name="members">How many members there are, node-1 among them.</param>
-    public static async Task<ManyNodes> StartAsync(int members)
+    /// <param name="running">How many of them this server simulates. By default, all except node-1.</param>
+    public static async Task<ManyNodes> StartAsync(int members, int? running = null)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.WebHost.UseKestrelCore().UseUrls([.. Enumerable.Repeat("http://127.0.0.1:0", members - 1)]);
+        builder.WebHost.UseKestrelCore().UseUrls([.. Enumerable.Repeat("http://127.0.0.1:0", running ?? members - 1)]);
         builder.Services.AddRoutingCore();
         var app = builder.Build();
         app.UseRouting();
@@ -90,9 +91,11 @@ internal sealed class ManyNodes : IAsyncDisposable
         var state = Frames.State([.. Enumerable.Range(1, _members).Select(Name).Where(name => name != node)]);
         state["node"] = node;
         state["time"] = Now;
-        foreach (var circuit in state["circuits"]!.AsArray().Where(one => (string?)one!["peer"] == open))
+        var names = open?.Split(' ') ?? [];
+        foreach (var circuit in state["circuits"]!.AsArray().Where(one => names.Contains((string?)one!["peer"])))
         {
             circuit!["state"] = "Open";
+            circuit["reach"] = "CutOff";
             circuit["trouble"] = JsonNode.Parse("""{"cause":"ProbeFailed","failedProbes":3,"alert":"CircuitOpen"}""");
         }
         return state;

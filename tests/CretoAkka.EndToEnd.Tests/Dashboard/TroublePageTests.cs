@@ -125,6 +125,54 @@ public sealed class TroublePageTests(Chromium chromium)
     }
 
     [ChromiumFact]
+    public async Task A_quarantined_member_has_words_of_its_own_and_puts_a_weighted_quorum_at_risk()
+    {
+        await using var host = await DashboardHost.StartAsync(
+            "creto.quorum.members { node-1 = 10, node-2 = 10, node-3 = 10, node-4 = 10 }");
+        host.Circuits.ReportEvidence("node-4", Quorums.EvidenceKind.Equivocation);
+
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+
+        await Expect(page.Page.Locator(".verdict")).ToContainTextAsync("Quorum at risk", Patient);
+        await Expect(page.Page.Locator("#troubles a")).ToHaveTextAsync("What to do: Quarantined");
+        await Expect(page.Card("node-4").Locator(".tag")).ToHaveTextAsync("by evidence");
+        await page.PictureAsync("quarantined");
+        Assert.Empty(page.Errors);
+    }
+
+    [ChromiumFact]
+    public async Task A_service_whose_calls_mostly_fail_is_trouble_although_its_circuit_is_closed()
+    {
+        using var network = new Testing.VirtualNetwork();
+        await using var host = await DashboardHost.StartAsync(system: network.Start("server").System);
+        var calls = 0;
+        network.Pass(Seconds(11), () => _ = host.Circuits.TryExecuteAsync(
+            "store", _ => calls++ % 4 > 0 ? Task.FromException<int>(new IOException()) : Task.FromResult(1)).AsTask());
+
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+
+        await Expect(page.Page.Locator(".verdict")).ToContainTextAsync("Needs attention", Patient);
+        await Expect(page.Page.Locator("#troubles .pill")).ToHaveTextAsync("Failing");
+        Assert.Empty(page.Errors);
+    }
+
+    [ChromiumFact]
+    public async Task Of_four_members_only_the_two_dead_ones_are_in_trouble_and_not_the_other_survivor()
+    {
+        await using var other = await ManyNodes.StartAsync(members: 4, running: 1);
+        await using var host = await DashboardHost.StartAsync($"creto.dashboard.nodes = [\"{other.Addresses[0]}\"]");
+        other.Open = "node-3 node-4";
+        host.Circuits.AddPeer("node-2");
+        host.Circuits.ForceOpen("node-3");
+        host.Circuits.ForceOpen("node-4");
+
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+
+        await Expect(page.Page.Locator("#troubles li").First).ToContainTextAsync("seen by node-1, node-2", Patient);
+        await Expect(page.Page.Locator("#troubles .peer")).ToHaveTextAsync(["node-3", "node-4"]);
+    }
+
+    [ChromiumFact]
     public async Task A_client_that_has_ended_has_a_card_but_is_no_trouble()
     {
         using var network = new Testing.VirtualNetwork();
