@@ -43,4 +43,23 @@ public static class CircuitHealthExtensions
             failureStatus: null,
             tags));
     }
+
+    /// <summary>
+    /// Adds a check that says whether a rolling restart may stop the next node. It reports as
+    /// <see cref="AddCircuitBreakers"/> does, but leaves out the peers that get only calls and are no members.
+    /// </summary>
+    /// <param name="builder">The health checks of the host.</param>
+    /// <param name="name">The name of this check, by which an endpoint selects it.</param>
+    /// <param name="instance">The instance of circuits to check. An empty string selects the unnamed instance.</param>
+    /// <returns>The same <paramref name="builder"/>.</returns>
+    public static IHealthChecksBuilder AddRestartCheck(
+        this IHealthChecksBuilder builder, string name = "restart", string instance = "")
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        return builder.Add(new HealthCheckRegistration(
+            name,
+            services => new CircuitHealthCheck(services.GetService<ActorSystem>(), instance, countsServices: false),
+            failureStatus: null,
+            tags: null));
+    }
 }

@@ -21,7 +21,7 @@ internal static class CircuitReading
             Cause = stats.Cause.ToString(),
             Suspected = stats.IsSuspected,
             Reach = report.Reach.ToString(),
-            OnlyCalls = GetsOnlyCalls(report),
+            OnlyCalls = report.GetsOnlyCalls,
             NeedsRestart = report.NeedsRestart,
             SilentFor = report.SilentFor?.TotalSeconds,
             Weight = members?.WeightOf(report.Peer.Value) ?? 0,
@@ -62,7 +62,4 @@ internal static class CircuitReading
             Bulk = QueueJson.Of(messages.Bulk),
         };
     }
-
-    private static bool GetsOnlyCalls(PeerReport report) =>
-        report is { Address: null, IsClient: false, ReceivedBytes: 0, LostMessages: 0, Messages.Ledger.Accepted: 0 };
 }

@@ -14,9 +14,11 @@ internal static class CircuitHealth
         "This node is only weakly up. Down the old process that is unreachable: until then, Akka.Cluster lets no node "
         + "come up or leave.";
 
-    public static HealthCheckResult Of(PeerCircuits circuits)
+    public static HealthCheckResult Of(PeerCircuits circuits, bool countsServices = true)
     {
         var (peers, quorum) = (circuits.GetPeers(), circuits.GetQuorum());
+        if (!countsServices)
+            peers = [.. peers.Where(peer => !peer.GetsOnlyCalls || quorum.WeightOf([peer.Peer]) > 0)];
         var data = new Dictionary<string, object>(StringComparer.Ordinal)
         {
             ["peers"] = peers.ToDictionary(p => p.Peer.Value, Word, StringComparer.Ordinal),
@@ -131,7 +133,8 @@ internal static class CircuitHealth
 }
 
 /// <summary>Checks the circuits of an actor system. Throws no exception, and does not start the circuits.</summary>
-internal sealed class CircuitHealthCheck(ActorSystem? system, string instance) : IHealthCheck
+internal sealed class CircuitHealthCheck(ActorSystem? system, string instance, bool countsServices = true)
+    : IHealthCheck
 {
     private readonly ActorSystem? _system = system;
     private readonly string _instance = instance;
@@ -148,7 +151,7 @@ internal sealed class CircuitHealthCheck(ActorSystem? system, string instance) :
         if (system.WhenTerminated.IsCompleted)
             return HealthCheckResult.Unhealthy($"The actor system '{system.Name}' has stopped.");
         if (PeerCircuits.Find(system, _instance) is { } circuits)
-            return CircuitHealth.Of(circuits);
+            return CircuitHealth.Of(circuits, countsServices);
         var which = _instance.Length == 0 ? "" : $" '{_instance}'";
         return HealthCheckResult.Unhealthy($"The circuits{which} of '{system.Name}' have not started.");
     }

@@ -93,4 +93,8 @@ public sealed record PeerReport(
     public bool IsSilent => SilentFor is not null
         || (Address is not null && Settings.Session && !IsActor && !Messages.IsEstablished)
         || Stats.Outage is { Failure: FailureCause.Stuck };
+
+    /// <summary>Whether the peer has no address, and has exchanged no messages with this node.</summary>
+    internal bool GetsOnlyCalls =>
+        this is { Address: null, IsClient: false, ReceivedBytes: 0, LostMessages: 0, Messages.Ledger.Accepted: 0 };
 }
