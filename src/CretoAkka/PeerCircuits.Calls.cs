@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
+using CretoAkka.AkkaInternals;
 using CretoAkka.Calls;
 using CretoAkka.Gates;
 using CretoAkka.Latency;
@@ -11,7 +12,7 @@ namespace CretoAkka;
 /// </content>
 public sealed partial class PeerCircuits
 {
-    private readonly IActorRef _checks;
+    private long _checkActors;
 
     /// <summary>Runs the requests of HTTP and gRPC clients.</summary>
     internal ClientCalls Clients { get; }
@@ -316,9 +317,24 @@ public sealed partial class PeerCircuits
             running.Begin = check;
             return;
         }
-        gate.Peer.HealthCheck = check is null ? null : new(check, _checks);
-        if (check is not null)
-            _checks.Tell(new HealthCheckActor.Begin(gate), ActorRefs.NoSender);
+        var actor = check is null ? null : TryCreateCheckActor(gate);
+        gate.Peer.HealthCheck = actor is null ? null : new(check!, actor);
+        actor?.Tell(new HealthCheckActor.Begin(), ActorRefs.NoSender);
+    }
+
+    // A check may block, so its actor does not run beside remoting.
+    private IActorRef? TryCreateCheckActor(CircuitGate gate)
+    {
+        try
+        {
+            return ActorCreation.Create(
+                Supervisor, HealthCheckActor.Props(gate, _peers, _calls),
+                FormattableString.Invariant($"check-{Interlocked.Increment(ref _checkActors)}"));
+        }
+        catch (InvalidOperationException)
+        {
+            return null; // The node stops.
+        }
     }
 
     // Thrown to the caller at once: a missing operation is the caller's mistake, not a failure of the peer.

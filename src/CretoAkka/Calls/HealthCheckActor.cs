@@ -9,30 +9,33 @@ using CretoAkka.Peers;
 namespace CretoAkka.Calls;
 
 /// <summary>
-/// Schedules the health checks of all peers. Checks run at intervals while a peer is idle or its circuit is not closed.
-/// In a half-open circuit, the next check follows at once if the previous check counted as a successful probe. A peer
-/// has at most one running check.
+/// Schedules the health check of one peer, and stops when that check has ended. Checks run at intervals while the peer
+/// is idle or its circuit is not closed. In a half-open circuit, the next check follows at once if the previous check
+/// counted as a successful probe. At most one check runs at a time.
 /// </summary>
-/// <remarks>A check reports its outcome to the gate in the same way as a call.</remarks>
+/// <remarks>
+/// A check reports its outcome to the gate in the same way as a call. It may block, so no two peers share this actor.
+/// </remarks>
 internal sealed class HealthCheckActor : ReceiveActor, IWithTimers
 {
-    // The deadline of each running check. After its deadline, a check no longer blocks the next check, even if its
-    // result has not arrived yet.
-    private readonly Dictionary<CircuitGate, TimeSpan> _running = [];
+    private readonly CircuitGate _gate;
     private readonly PeerTable _peers;
     private readonly CallRunner _calls;
 
+    // After its deadline, a check no longer blocks the next check, even if its result has not arrived yet.
+    private TimeSpan _deadline;
+
     /// <summary>Creates the actor.</summary>
-    public static Props Props(PeerTable peers, CallRunner calls) =>
-        Akka.Actor.Props.Create(() => new HealthCheckActor(peers, calls));
+    public static Props Props(CircuitGate gate, PeerTable peers, CallRunner calls) =>
+        Akka.Actor.Props.Create(() => new HealthCheckActor(gate, peers, calls));
 
     /// <summary>Public only so that Akka can call it. Use <see cref="Props"/> to create the actor.</summary>
-    public HealthCheckActor(PeerTable peers, CallRunner calls)
+    public HealthCheckActor(CircuitGate gate, PeerTable peers, CallRunner calls)
     {
-        (_peers, _calls) = (peers, calls);
-        Receive<Begin>(m => Schedule(m.Gate));
-        Receive<Due>(m => Tick(m.Gate));
-        Receive<CheckWanted>(m => Probe(m.Gate));
+        (_gate, _peers, _calls) = (gate, peers, calls);
+        Receive<Begin>(_ => Schedule());
+        Receive<Due>(_ => Tick());
+        Receive<CheckWanted>(_ => Probe());
         Receive<Ended>(OnEnded);
     }
 
@@ -42,57 +45,61 @@ internal sealed class HealthCheckActor : ReceiveActor, IWithTimers
     // Health checks use the timing of pings, because they replace pings and cross the same network.
     private SessionSettings Pings => _peers.Settings.Session;
 
-    private HealthCheck? CheckOf(CircuitGate gate) =>
-        ReferenceEquals(_peers.Find(gate.Peer.Id), gate) ? gate.Peer.HealthCheck : null;
+    private HealthCheck? OwnCheck =>
+        ReferenceEquals(_peers.Find(_gate.Peer.Id), _gate) && _gate.Peer.HealthCheck is { } check
+        && check.Actor.Equals(Self) ? check : null;
 
-    private void Schedule(CircuitGate gate) => Timers.StartSingleTimer(
-        gate, new Due(gate), gate.Circuit.State == CircuitState.Closed ? Pings.KeepAlive : gate.ProbeInterval);
+    private void Schedule() => Timers.StartSingleTimer(
+        nameof(Due), new Due(), _gate.Circuit.State == CircuitState.Closed ? Pings.KeepAlive : _gate.ProbeInterval);
 
-    private void Tick(CircuitGate gate)
+    private void Tick()
     {
-        if (CheckOf(gate) is not { } check)
+        if (OwnCheck is not { } check)
+        {
+            Context.Stop(Self);
             return;
-        var circuit = gate.Circuit;
-        Schedule(gate);
-        var isAnswering = circuit.AdmitsFreely && gate.Now - gate.Latency.LastAnswer < Pings.KeepAlive;
+        }
+        var circuit = _gate.Circuit;
+        Schedule();
+        var isAnswering = circuit.AdmitsFreely && _gate.Now - _gate.Latency.LastAnswer < Pings.KeepAlive;
         if (isAnswering && circuit.FailureRuns.Session > 0) // An answered call counts as a passed check.
-            gate.Apply(CircuitInput.Succeed(circuit.Generation, OutcomeSource.Session));
+            _gate.Apply(CircuitInput.Succeed(circuit.Generation, OutcomeSource.Session));
         if (!isAnswering || check.IsSilenced) // A silenced check must run, so that it can count again.
-            Check(gate, mayOpen: !isAnswering);
+            Check(mayOpen: !isAnswering);
     }
 
-    private void Probe(CircuitGate gate)
+    private void Probe()
     {
-        if (gate.Circuit.State == CircuitState.HalfOpen)
-            Check(gate, mayOpen: false);
+        if (_gate.Circuit.State == CircuitState.HalfOpen)
+            Check(mayOpen: false);
     }
 
-    private void Check(CircuitGate gate, bool mayOpen)
+    private void Check(bool mayOpen)
     {
-        var (before, now) = (gate.Circuit, gate.Now);
-        if (CheckOf(gate) is not { } check || now < _running.GetValueOrDefault(gate)
+        var (before, now) = (_gate.Circuit, _gate.Now);
+        if (OwnCheck is not { } check || now < _deadline
             || before.Mode is CircuitMode.Off or CircuitMode.ForcedOpen or CircuitMode.Quarantined)
             return;
-        var deadline = _running[gate] = now + Pings.MinTimeout;
-        _ = _calls.Check(gate, check, new(before.Generation, Counter: null, HasPermit: mayOpen && before.AdmitsFreely))
-            .PipeTo(Self, success: isAlive => new Ended(gate, deadline, before, isAlive));
+        var deadline = _deadline = now + Pings.MinTimeout;
+        _ = _calls.Check(_gate, check, new(before.Generation, Counter: null, HasPermit: mayOpen && before.AdmitsFreely))
+            .PipeTo(Self, success: isAlive => new Ended(deadline, before, isAlive));
     }
 
     // The next probe follows at once if this check has brought the circuit closer to closing.
     private void OnEnded(Ended ended)
     {
-        if (_running.GetValueOrDefault(ended.Gate) == ended.Deadline)
-            _running.Remove(ended.Gate);
-        if (ended is { IsAlive: true, Gate.Circuit: { State: CircuitState.HalfOpen } after }
+        if (_deadline == ended.Deadline)
+            _deadline = TimeSpan.Zero;
+        if (ended.IsAlive && _gate.Circuit is { State: CircuitState.HalfOpen } after
             && (ended.Before.State != CircuitState.HalfOpen || after.ProbesSucceeded > ended.Before.ProbesSucceeded))
-            Probe(ended.Gate);
+            Probe();
     }
 
-    /// <summary>A peer has a new health check, which first runs after one interval.</summary>
-    internal sealed record Begin(CircuitGate Gate) : ILocalMessage;
+    /// <summary>The peer has got this actor's check, which first runs after one interval.</summary>
+    internal sealed record Begin : ILocalMessage;
 
-    private sealed record Due(CircuitGate Gate) : ILocalMessage;
+    private sealed record Due : ILocalMessage;
 
-    private sealed record Ended(CircuitGate Gate, TimeSpan Deadline, Circuit Before, bool IsAlive)
+    private sealed record Ended(TimeSpan Deadline, Circuit Before, bool IsAlive)
         : ILocalMessage, IDeadLetterSuppression;
 }

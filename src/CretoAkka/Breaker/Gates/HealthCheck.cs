@@ -26,6 +26,8 @@ internal sealed class HealthCheck(Func<ICheckRun> begin, IActorRef actor)
     /// <summary>Prepares a run. Replacing it keeps what the earlier runs have shown.</summary>
     public Func<ICheckRun> Begin { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = begin;
 
+    public IActorRef Actor => actor;
+
     /// <summary>Whether checks that get no answer count for nothing.</summary>
     public bool IsSilenced => _isSilenced;
 
@@ -65,7 +67,7 @@ internal sealed class HealthCheck(Func<ICheckRun> begin, IActorRef actor)
     public CircuitTransition OnTransition(CircuitGate gate, CircuitTransition transition)
     {
         if (transition.To == CircuitState.HalfOpen)
-            actor.Tell(new CheckWanted(gate), ActorRefs.NoSender);
+            actor.Tell(new CheckWanted(), ActorRefs.NoSender);
         return gate.Circuit is { State: CircuitState.Open, OpenedBy: OutcomeSource.Session }
             ? transition with { CheckFailure = LastFailure }
             : transition;

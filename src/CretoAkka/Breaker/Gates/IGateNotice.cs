@@ -1,3 +1,4 @@
+using Akka.Event;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Quorums;
@@ -82,7 +83,7 @@ internal sealed record SuccessWhileOpen(PeerId Peer) : IGateNotice;
 internal sealed record DeadlineMoved(PeerId Peer) : IGateNotice;
 
 /// <summary>Tells the actor of a health check that the circuit is half-open.</summary>
-internal sealed record CheckWanted(CircuitGate Gate) : ILocalMessage;
+internal sealed record CheckWanted : ILocalMessage, IDeadLetterSuppression;
 
 /// <summary>The first message to a circuit actor. The gate sends its notices to this actor from now on.</summary>
 /// <param name="Missed">The transition that the previous actor did not announce. Null if none was missed.</param>

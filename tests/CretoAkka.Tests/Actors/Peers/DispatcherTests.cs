@@ -19,10 +19,10 @@ public sealed class DispatcherTests : RemoteNetworkTest
         string hocon, string ofCircuits, string ofChecks)
     {
         var circuits = Node("a", more: hocon).Circuits;
-        circuits.AddPeer("b");
+        circuits.SetHealthCheck("b", static _ => Task.FromResult(true));
 
         var actors = LiveActor.Descendants(circuits.Supervisor)
-            .ToLookup(child => child.Actor.Path.Name == "checks", child => child.Dispatcher);
+            .ToLookup(child => child.Actor.Path.Name == "check-1", child => child.Dispatcher);
 
         Assert.Equal([ofChecks], actors[true]);
         Assert.Equal([ofCircuits], actors[false].Distinct());

@@ -1,0 +1,71 @@
+using Akka.Actor;
+using CretoAkka.AkkaInternals;
+using CretoAkka.Configuration;
+using CretoAkka.Core.Circuits;
+
+namespace CretoAkka.Tests.Calls;
+
+[Trait("Decision", "D25")]
+public sealed class CheckIsolationTests : IAsyncLifetime
+{
+    private readonly ActorSystem _system = ActorSystem.Create("node", CretoConfiguration.Reference.WithText("""
+        akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = local }
+        creto.session { keep-alive = 20ms, probe-interval = 20ms }
+        """, "node.conf").ToConfig());
+
+    private PeerCircuits Circuits => PeerCircuits.Get(_system);
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => _system.Terminate();
+
+    [Fact]
+    public async Task A_check_that_blocks_does_not_stop_the_check_of_another_peer()
+    {
+        TaskCompletionSource blocks = new(TaskCreationOptions.RunContinuationsAsynchronously), released = new();
+        Circuits.SetHealthCheck("store", _ => Task.FromResult(!blocks.Task.IsCompleted));
+        Circuits.SetHealthCheck("database", _ => Task.FromResult(Block(blocks, released.Task)));
+        try
+        {
+            await Await.ThatAsync(() => Circuits.GetState("store") != CircuitState.Closed, "the store is cut off");
+        }
+        finally
+        {
+            released.SetResult();
+        }
+    }
+
+    [Fact]
+    public async Task A_check_that_ends_or_loses_its_peer_leaves_no_actor_behind()
+    {
+        foreach (var peer in (string[])["ended", "removed", "renewed", "renewed"])
+            Circuits.SetHealthCheck(peer, static _ => Task.FromResult(true));
+
+        Circuits.SetHealthCheck("ended", check: null);
+        Circuits.RemovePeer("removed");
+        Circuits.SetHealthCheck("renewed", check: null);
+        Circuits.SetHealthCheck("renewed", static _ => Task.FromResult(true));
+
+        await Await.ThatAsync(
+            () => LiveActor.Descendants(Circuits.Supervisor).Select(child => child.Actor.Path.Name)
+                .Where(name => name.StartsWith("check-", StringComparison.Ordinal)).SequenceEqual(["check-4"]),
+            "only the latest check has an actor");
+    }
+
+    [Fact]
+    public async Task A_check_that_is_set_after_the_end_of_the_node_is_ignored()
+    {
+        var circuits = Circuits;
+        circuits.AddPeer("store");
+        await _system.Terminate();
+
+        Assert.Null(Record.Exception(() => circuits.SetHealthCheck("store", static _ => Task.FromResult(true))));
+    }
+
+    private static bool Block(TaskCompletionSource blocks, Task released)
+    {
+        blocks.TrySetResult();
+        released.Wait();
+        return true;
+    }
+}
