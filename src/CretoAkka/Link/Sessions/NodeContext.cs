@@ -47,6 +47,8 @@ internal sealed record NodeContext(
     /// </summary>
     public bool HasStarted { get => _hasStarted; set => _hasStarted = value; }
 
+    public NodeClock Clock { get; init; } = new(TimeProvider.System);
+
     /// <summary>The peers and the members.</summary>
     public required IPeerDirectory Peers { get; init; }
 

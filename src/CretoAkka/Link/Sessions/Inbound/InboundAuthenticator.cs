@@ -22,6 +22,7 @@ internal sealed class InboundAuthenticator(
     private static readonly TimeSpan MaxLeadOfCopy = TimeSpan.FromSeconds(3);
 
     private TimeSpan _nextDenial;
+    private SigningPace _signing;
 
     // The session of the last verified frame, and whether an invalid frame of that session has already been reported as
     // evidence against the peer.
@@ -33,12 +34,17 @@ internal sealed class InboundAuthenticator(
 
     private InboundHandshake Handshake => sessions.Handshake!;
 
-    /// <summary>Returns the answer to a signed hello, or null if the hello fails verification and is dropped.</summary>
+    /// <summary>Returns the answer to a signed hello, or null if the hello is skipped or fails verification.</summary>
     public Welcome? Answer(Hello hello)
     {
+        var began = node.Clock.Now;
+        if (_signing.Skips(hello.Nonce, began))
+            return null;
         var welcome = Handshake.Answer(hello);
         if (welcome is null)
             Drop(AuthenticationFailure.Forged);
+        else
+            _signing.OnSigned(hello.Nonce, began, node.Clock.Now);
         return welcome;
     }
 

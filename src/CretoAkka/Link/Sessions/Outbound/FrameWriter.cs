@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using CretoAkka.Authentication;
 using CretoAkka.Core.Links;
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
@@ -21,6 +22,7 @@ internal sealed class FrameWriter(
     private long _connection = transport.Connection;
     private long _reports;
     private long _hops;
+    private SigningPace _signing;
     private ulong? _nonce;
 
     /// <summary>The dialect of the current session. Null until the peer has answered.</summary>
@@ -69,8 +71,14 @@ internal sealed class FrameWriter(
             return;
         if (resolve)
             transport.Resolve();
-        view.Peer.Liveness.OnAsked(view.Now);
-        transport.Tell(CreateHello(nonce, ping), view.Peer.Actor);
+        var now = view.Now;
+        if (_signing.Skips(nonce, now))
+            return;
+        view.Peer.Liveness.OnAsked(now);
+        var hello = CreateHello(nonce, ping);
+        if (hello.Proof is not null)
+            _signing.OnSigned(nonce, now, view.Now);
+        transport.Tell(hello, view.Peer.Actor);
     }
 
     public Hello CreateHello(ulong nonce, long ping)
