@@ -30,6 +30,24 @@ internal sealed class NodeAuthentication(
     /// <summary>The number of messages dropped because authentication failed, over all peers.</summary>
     public long Dropped => Interlocked.Read(ref _dropped);
 
+    /// <summary>Warns if this node's own public key is known, and does not fit its private key.</summary>
+    public void CheckOwnKey(PeerId self)
+    {
+        var text = "creto self-test"u8;
+        try
+        {
+            if (by is not null && by.Knows(self) && !by.Verify(self, text, by.Sign(text)))
+                log.Warning(
+                    "The private key of this node does not fit the public key of {Self}, so its peers will drop its "
+                    + "messages. Correct the key, and restart this node",
+                    self);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException) // A hardware module may not be ready yet.
+        {
+            log.Info(e, "The key of this node cannot be checked at its start");
+        }
+    }
+
     /// <summary>Counts a dropped message. Logs a warning only once for each peer and kind of failure.</summary>
     public void Drop(PeerId peer, AuthenticationFailure failure)
     {
@@ -54,7 +72,8 @@ internal sealed class NodeAuthentication(
         AuthenticationFailure.NoAuthenticator =>
             "they are authenticated, but this node has no keys. Give keys to all nodes, or to none",
         AuthenticationFailure.NoKey => "this node does not have its public key. Add the key, and restart this node",
-        _ => "their signature or code is wrong. Another node sent them, or they belong to a session that has ended",
+        _ => "their signature or code is wrong. Another node sent them, or they belong to a session that has ended. If "
+            + "that peer is never heard, check that its private key fits the public key that this node has for it",
     };
 }
 
