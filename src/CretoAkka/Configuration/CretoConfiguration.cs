@@ -221,9 +221,9 @@ public sealed class CretoConfiguration
     /// <summary>
     /// Returns a warning for each setting that has no effect. These are: a missing included file; a value that the same
     /// file overrides; a section of <c>creto</c> in the wrong place; a <c>request-timeout</c> while the adaptive
-    /// timeout is on; and a misspelt key or unusable value in the section <c>akka</c>. Also warns if there are too few
-    /// members to tolerate a fault, if a member's name looks misspelt, or if a percentile looks like a fraction. The
-    /// circuits log these warnings when they start.
+    /// timeout is on; a setting of a rule that is not enabled; and a misspelt key or unusable value in the section
+    /// <c>akka</c>. Also warns if there are too few members to tolerate a fault, if a member's name looks misspelt, or
+    /// if a percentile looks like a fraction. The circuits log these warnings when they start.
     /// </summary>
     /// <exception cref="CretoConfigurationException">A substitution cannot be resolved.</exception>
     public ImmutableArray<ConfigurationProblem> Warnings() =>
@@ -241,6 +241,7 @@ public sealed class CretoConfiguration
         [
             .. FileWarnings(), .. StraySections.Find(root), .. UnusedTimeouts.Find(root), .. akka.Unknown,
             .. akka.Impossible, .. MisspeltMembers.Find(root), .. FractionalPercentiles.Find(root),
+            .. DisabledRules.Find(root, (ObjectNode)Reference.Resolver().Resolve()!),
         ];
     }
 
