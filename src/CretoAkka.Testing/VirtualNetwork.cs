@@ -386,7 +386,7 @@ public sealed class VirtualNetwork : IDisposable
             return;
         var message = m.Read();
         if (message is SessionProtocol.IInbound)
-            node.Circuits.Supervisor.Tell(message, new RemoteSender(node, m.From, m.Sender));
+            node.CircuitsFor(m.Sender)?.Supervisor.Tell(message, new RemoteSender(node, m.From, m.Sender));
         else if (message is SessionProtocol.ISessionMessage)
             m.Sender.Tell(message, ActorRefs.NoSender);
         else if (message is AssociationEvent)

@@ -8,6 +8,7 @@ using CretoAkka.Authentication;
 using CretoAkka.Circuits;
 using CretoAkka.Configuration;
 using CretoAkka.Quorums;
+using CretoAkka.Wire;
 
 namespace CretoAkka.Testing;
 
@@ -204,6 +205,11 @@ public sealed class VirtualNode : IDisposable
         _running = null;
         return SettleBarrier.Ask(Circuits, [Replica]);
     }
+
+    /// <summary>Returns the instance that has the same name as that of a peer's actor, if this node has it.</summary>
+    internal PeerCircuits? CircuitsFor(IActorRef? sender) => sender?.Path.Elements is [_, var supervisor, ..]
+        ? PeerCircuits.Find(System, SupervisorName.InstanceOf(supervisor))
+        : Circuits;
 
     private ActorSystem CreateSystem(Config config, ActorSystemSetup setup)
     {

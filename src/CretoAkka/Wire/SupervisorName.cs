@@ -14,6 +14,10 @@ internal static class SupervisorName
     /// <summary>Returns the name of an instance's supervisor. An empty name means the unnamed instance.</summary>
     public static string Of(string instance) => instance.Length == 0 ? Unnamed : Prefix + instance;
 
+    /// <summary>Returns the instance of a supervisor's name. Empty for any other name.</summary>
+    public static string InstanceOf(string name) =>
+        name.StartsWith(Prefix, StringComparison.Ordinal) ? name[Prefix.Length..] : "";
+
     /// <summary>Returns the path at which a node receives the session messages for one supervisor.</summary>
     public static ActorPath EntryPoint(Address node, string name) => new RootActorPath(node) / "temp" / name;
 
