@@ -131,6 +131,8 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     /// </summary>
     protected override void PostStop()
     {
+        if (((ActorRefWithCell)Context.Parent).Underlying is { ChildrenContainer.IsTerminating: false })
+            _late.OnEarlyStop(_log);
         _late.Listen((ExtendedActorSystem)Context.System); // In case there was no flush.
         _peers.EndMessages();
         _node.MessageLog.AtStop.OnFlushOver();
