@@ -163,15 +163,20 @@ public sealed partial class PeerCircuits
     /// Declares the traits of all messages of class <typeparamref name="T"/>, from now on. Derived classes inherit the
     /// traits, unless they have their own declaration. Traits that are passed to <see cref="Send"/> take precedence.
     /// </summary>
-    /// <typeparam name="T">A class or struct. A declaration for an interface has no effect.</typeparam>
+    /// <typeparam name="T">A class or struct. For an interface, this only logs a warning.</typeparam>
     /// <param name="traits">
     /// Returns the traits of a message. The function must be thread-safe and must not block. If it throws, the message
     /// is refused.
     /// </param>
     /// <exception cref="ArgumentNullException">The function is null.</exception>
     public void DeclareTraits<T>(Func<T, MessageTraits> traits)
-        where T : notnull =>
+        where T : notnull
+    {
+        var isNewInterface = typeof(T).IsInterface && !_node.Traits.Interfaces.Contains(typeof(T));
         _node.Traits.Declare(traits);
+        if (isNewInterface)
+            _node.MessageLog.TraitsOfInterface(typeof(T));
+    }
 
     /// <summary>
     /// Allows the records of an assembly to be sent and received without a serializer of their own. Register them on

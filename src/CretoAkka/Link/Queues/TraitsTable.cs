@@ -13,6 +13,9 @@ internal sealed class TraitsTable
     /// <summary>Creates a copy of another table.</summary>
     public TraitsTable(TraitsTable other) => _declared = Volatile.Read(ref other._declared);
 
+    /// <summary>The interfaces that have a declaration, which has no effect.</summary>
+    public IEnumerable<Type> Interfaces => Volatile.Read(ref _declared).Keys.Where(static type => type.IsInterface);
+
     /// <summary>Declares the traits of a type. A later declaration of the same type replaces the earlier one.</summary>
     public void Declare<T>(Func<T, MessageTraits> traits)
         where T : notnull
