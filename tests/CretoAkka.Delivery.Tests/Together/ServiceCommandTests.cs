@@ -1,4 +1,3 @@
-using Akka.Actor;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Delivery.Tests.Support;
 using static CretoAkka.Circuits.CircuitProtocol;

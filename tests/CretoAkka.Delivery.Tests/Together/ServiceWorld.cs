@@ -165,7 +165,7 @@ internal sealed class ServiceWorld : IWorld
     private bool ToggleSection(PeerId peer, int n)
     {
         var (all, listed) = (A.Settings, A.Settings.Peers);
-        var next = listed.ContainsKey(peer) ? listed.Remove(peer) : listed.Add(peer, Tuned(all.Default, n));
+        var next = listed.Remove(peer) is var rest && rest != listed ? rest : listed.Add(peer, Tuned(all.Default, n));
         return A.UpdateSettings(all with { Peers = next });
     }
 

@@ -1,5 +1,3 @@
-using CretoAkka.Tests.Support.Virtual;
-
 namespace CretoAkka.Tests.FlowControl;
 
 /// <summary>Blocks over a TCP connection that keeps its speed when it loses packets, as BBR does.</summary>
