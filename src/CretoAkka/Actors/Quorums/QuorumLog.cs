@@ -1,6 +1,5 @@
 using Akka.Event;
 using CretoAkka.Core.Quorums;
-using CretoAkka.Payloads;
 
 namespace CretoAkka.Quorums;
 
@@ -120,19 +119,3 @@ internal sealed class QuorumLog(ILoggingAdapter log, Action<QuorumChange, string
         public bool WasCutOff { get; set; }
     }
 }
-
-/// <summary>The kinds of warnings about the quorum. The live page's timeline has these names in its JSON.</summary>
-internal enum QuorumChange
-{
-    QuorumLost,
-    QuorumBack,
-    NoQuorum,
-    QuorumReached,
-    CutOff,
-}
-
-/// <summary>
-/// A warning about the quorum, on the event stream for the live page. It is no public event, because the log leaves
-/// out short changes, which a protocol may need to know.
-/// </summary>
-internal sealed record QuorumNotice(string Instance, QuorumChange Change, string Detail) : ILocalMessage;
