@@ -27,6 +27,9 @@ internal sealed record NodeJson(
     /// <summary>Whether the node's own network is the likely cause of its missing quorum.</summary>
     public bool SeemsCutOff { get; init; }
 
+    /// <summary>The sentence that explains <see cref="SeemsCutOff"/>, or null.</summary>
+    public string? Advice => SeemsCutOff ? $"{QuorumWords.CutOff}." : null;
+
     /// <summary>The location of the runbook for this node.</summary>
     public required string Runbook { get; init; }
 

@@ -77,8 +77,6 @@ const notUnderstood = {
   detail: "Reload the page: the node may have another version now.",
 };
 
-const cutOff = "No other member answers this node, so it seems to be cut off. If they are running, check its network.";
-
 function read(stream, hasTrouble) {
   const { state, flow } = stream;
   if (flow === "wrong") return notUnderstood;
@@ -87,7 +85,7 @@ function read(stream, hasTrouble) {
     return { verdict: "No connection", tone: "open", sentence };
   }
   if (!state) return { verdict: "Connecting", tone: "idle", sentence: "Connecting to the node." };
-  const detail = [state.instance && `This is the instance ${state.instance}.`, state.seemsCutOff && cutOff];
+  const detail = [state.instance && `This is the instance ${state.instance}.`, state.advice];
   return { ...verdict(state, hasTrouble), sentence: state.headline ?? "", detail: detail.filter(Boolean).join(" ") };
 }
 

@@ -86,6 +86,7 @@ const shapes = {
     circuits: (v) => isList(isCircuit, most)(v) && new Set(v.map((c) => c.peer)).size === v.length,
     ...all(orNone(isText), "runbook headline"),
     seemsCutOff: orNone(isSwitch),
+    advice: orNone(isText),
     instance: orNone(isName),
     instances: orNone(isList(isName, MOST_OF_OTHERS)),
   }),

@@ -77,8 +77,7 @@ internal sealed class QuorumLog(ILoggingAdapter log, Action<QuorumChange, string
         }
         if (!seemsCutOff || _outage.WasCutOff)
             return;
-        log.Warning(
-            "No other member answers this node, so it seems to be cut off. If they are running, check its network");
+        log.Warning(QuorumWords.CutOff);
         announce(QuorumChange.CutOff, QuorumWords.CutOff);
         _outage.WasCutOff = true;
     }
