@@ -1,6 +1,7 @@
 using Akka.Actor;
 using CretoAkka;
 using CretoAkka.Configuration;
+using CretoAkka.Core.Circuits;
 using CretoAkka.Quorums;
 using static ActorRaft.RaftProtocol;
 
@@ -41,7 +42,7 @@ public sealed class RaftAdvisor : ReceiveActor, IWithTimers
         Receive<QuorumProtocol.PrimarySuspected>(advice =>
         {
             // Failed calls cause advice too. Keep a leader that still answers, and look again well within a turn.
-            if (circuits.FindPeer(advice.Primary) is { IsSilent: false })
+            if (circuits.FindPeer(advice.Primary) is { IsSilent: false, Stats.Mode: not CircuitMode.Quarantined })
             {
                 Timers.StartSingleTimer("advice", advice, Turn / 10);
                 return;

@@ -2,6 +2,7 @@ using ActorRaft;
 using Akka.Actor;
 using CretoAkka.Calls;
 using CretoAkka.Configuration;
+using CretoAkka.Quorums;
 using static ActorRaft.RaftProtocol;
 
 namespace CretoAkka.Tests.Elections;
@@ -42,6 +43,24 @@ public class ElectionTests
 
         Assert.InRange(raft.PassUntilCommit(), TimeSpan.Zero, Seconds(3));
     });
+
+    [Fact]
+    public void The_advisor_lets_a_follower_stand_against_a_quarantined_leader_that_still_answers()
+    {
+        using var raft = new VirtualRaft(new(Seed: 1));
+        var follower = raft.Network.Nodes[raft.Followers[0]];
+        var told = new RecordingRef(follower.System);
+        string[] members = [.. raft.Network.Nodes.Keys];
+        var advisor = follower.System.ActorOf(Props.Create(() => new RaftAdvisor(told, members)));
+        follower.System.EventStream.Subscribe(advisor, typeof(QuorumProtocol.PrimarySuspected));
+
+        foreach (var name in raft.Followers)
+            raft.Network.Nodes[name].Circuits.ReportEvidence(raft.Leader, EvidenceKind.Equivocation);
+        raft.Pass(1000);
+
+        Assert.False(follower.Circuits.FindPeer(raft.Leader)!.IsSilent);
+        Assert.Contains(told.Messages, message => message is RaftProtocol.StandAfter);
+    }
 
     [Fact]
     public void A_reset_connection_causes_no_election() =>
