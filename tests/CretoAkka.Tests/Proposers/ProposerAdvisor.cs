@@ -1,13 +1,14 @@
 using Akka.Actor;
 using CretoAkka.Circuits;
 using CretoAkka.Quorums;
+using static CretoAkka.Core.Circuits.CircuitMode;
 
 namespace CretoAkka.Tests.Proposers;
 
 // The listing of docs/members.md.
 public sealed class ProposerAdvisor : ReceiveActor
 {
-    public ProposerAdvisor(PeerCircuits circuits, IActorRef replica, int faulty)
+    public ProposerAdvisor(PeerCircuits circuits, IActorRef replica, int f)
     {
         RoundStarted? current = null;
         Context.System.EventStream.Subscribe(Self, typeof(QuorumProtocol.PrimarySuspected));
@@ -15,8 +16,8 @@ public sealed class ProposerAdvisor : ReceiveActor
         Receive<RoundStarted>(round => circuits.SetPrimary(round.Proposer, (current = round).View));
         Receive<QuorumProtocol.PrimarySuspected>(advice =>
         {
-            var isSilent = circuits.FindPeer(advice.Primary) is { IsSilent: true };
-            if (isSilent && advice.View == current?.View && current.Round < faulty)
+            var isAway = circuits.FindPeer(advice.Primary) is { IsSilent: true } or { Stats.Mode: Quarantined };
+            if (isAway && circuits.GetQuorum().IsQuorumReached && advice.View == current?.View && current.Round < f)
                 replica.Tell(new SkipProposer(current));
         });
         Receive<CircuitProtocol.PeerRestarted>(e => replica.Tell(new ResendVotes(e.Peer)));
@@ -31,3 +32,31 @@ public sealed record RoundStarted(long Height, int Round, string Proposer)
 public sealed record SkipProposer(RoundStarted Round);
 
 public sealed record ResendVotes(PeerId Peer);
+
+public sealed class LateVoterAdvisor : ReceiveActor, IWithTimers
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(0.5);
+
+    public LateVoterAdvisor(string[] members, IActorRef replica, int f)
+    {
+        var votedIn = members.ToDictionary(member => member, _ => 0L);
+        string[] late = [];
+        Receive<Voted>(vote => votedIn[vote.Member] = Math.Max(vote.Height, votedIn[vote.Member]));
+        Receive<Decided>(block => Timers.StartSingleTimer(block, new VotesDue(block.Height), Patience));
+        Receive<VotesDue>(due => late = Array.FindAll(members, member => votedIn[member] < due.Height));
+        Receive<RoundStarted>(round =>
+        {
+            var isTenthTurn = round.Height / members.Length % 10 == 0; // All nodes must choose the same turns.
+            if (late.Contains(round.Proposer) && round.Round < f && !isTenthTurn)
+                replica.Tell(new SkipProposer(round));
+        });
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    private sealed record VotesDue(long Height);
+}
+
+public sealed record Voted(string Member, long Height);
+
+public sealed record Decided(long Height);

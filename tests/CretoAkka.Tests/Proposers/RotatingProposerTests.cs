@@ -1,3 +1,4 @@
+using Akka.Actor;
 using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Quorums;
@@ -101,6 +102,67 @@ public sealed class RotatingProposerTests(ITestOutputHelper output)
 
         Assert.Equal(["b", "c"], period.Skips.Select(skip => skip.By).Distinct().Order(StringComparer.Ordinal));
         Assert.All(period.Skips, skip => Assert.Equal("d", skip.Round.Proposer));
+    }
+
+    [Fact]
+    public void On_a_fast_chain_a_distant_member_keeps_all_its_turns()
+    {
+        using var group = new ValidatorGroup(Skipping.Advice | Skipping.OwnRule, isFast: true);
+        foreach (var other in ValidatorGroup.Names)
+            group.Network.Wire("d", other).Latency = group.Network.Wire(other, "d").Latency = Ms(150);
+        group.Run(2);
+
+        var period = group.Run(10);
+
+        Assert.InRange(period.TurnsOf("d").Had, 10, 100);
+        Assert.Equal(period.TurnsOf("d").Had, period.TurnsOf("d").Won);
+        Assert.Empty(period.Skips);
+    }
+
+    [Fact]
+    public void A_slow_member_keeps_every_tenth_turn_and_all_of_them_once_it_is_fast_again()
+    {
+        using var group = new ValidatorGroup(Skipping.OwnRule);
+        Array.ForEach(ValidatorGroup.Names, to => group.Network.Wire("d", to).Latency = Ms(800));
+        group.Run(3);
+
+        var (had, won) = group.Run(25).TurnsOf("d");
+        Assert.InRange(won, had / 10, (had / 10) + 1);
+
+        Array.ForEach(ValidatorGroup.Names, to => group.Network.Wire("d", to).Latency = Ms(10));
+        group.Run(2);
+        AssertWinsEveryTurn("d", group.Run(6));
+    }
+
+    [Fact]
+    public void A_quarantined_proposer_is_skipped_although_it_is_not_silent()
+    {
+        using var group = new ValidatorGroup(Skipping.Advice);
+        foreach (var name in ValidatorGroup.Names[..3])
+            group.Network.Nodes[name].Circuits.ReportEvidence("d", EvidenceKind.Equivocation);
+        group.Run(3);
+
+        Assert.InRange(group.Run(5).Blocks.Count, 17, 25);
+        Assert.False(group.Network.Nodes["a"].Circuits.FindPeer("d")!.IsSilent);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Advice_is_followed_only_while_a_quorum_is_reached(bool isReached)
+    {
+        using var group = new ValidatorGroup(Skipping.Advice);
+        var a = group.Network.Nodes["a"];
+        Array.ForEach(ValidatorGroup.Names[(isReached ? 3 : 2)..], name => group.Network.Nodes[name].Kill());
+        group.Run(5);
+        var (replica, round) = (new RecordingRef(a.System), new RoundStarted(Height: 999, Round: 0, "d"));
+        var advisor = a.System.ActorOf(Props.Create(() => new ProposerAdvisor(a.Circuits, replica, 1)));
+
+        advisor.Tell(round);
+        advisor.Tell(new QuorumProtocol.PrimarySuspected("d", round.View));
+        group.Network.Settle();
+
+        Assert.Equal(isReached, replica.Messages.Contains(new SkipProposer(round)));
     }
 
     /// <summary>Prints the table of docs/performance.md.</summary>

@@ -8,16 +8,15 @@ namespace CretoAkka.Tests.Proposers;
 /// </summary>
 internal sealed class Validator : ReceiveActor, IWithTimers
 {
-    private static readonly TimeSpan BlockInterval = Ms(200);
     private static readonly TimeSpan ProposalTimeout = Seconds(1);
     private static readonly TimeSpan VoteTimeout = Ms(500);
     private static readonly TimeSpan ResendInterval = Seconds(1);
 
     private readonly ValidatorSetup _setup;
     private readonly HashSet<Vote> _votes = [];
-    private readonly Dictionary<string, long> _heights = [];
     private readonly List<Vote> _sent = [];
     private readonly IActorRef? _advisor;
+    private readonly IActorRef? _ownRule;
     private RoundStarted _round;
     private bool _isBetweenBlocks = true;
 
@@ -27,6 +26,8 @@ internal sealed class Validator : ReceiveActor, IWithTimers
         var (self, faulty) = (Self, Faulty);
         if (setup.Circuits is { } circuits)
             _advisor = Context.ActorOf(Props.Create(() => new ProposerAdvisor(circuits, self, faulty)));
+        if (setup.SkipsLateVoters)
+            _ownRule = Context.ActorOf(Props.Create(() => new LateVoterAdvisor(setup.Members, self, faulty)));
         Receive<RoundStarted>(Begin);
         Receive<Vote>(OnVote);
         Receive<Expired>(expired => OnTimeout(expired.Step));
@@ -42,7 +43,7 @@ internal sealed class Validator : ReceiveActor, IWithTimers
 
     private int Quorum => _setup.Members.Length - Faulty;
 
-    protected override void PreStart() => Timers.StartSingleTimer("block", _round, BlockInterval);
+    protected override void PreStart() => Timers.StartSingleTimer("block", _round, _setup.BlockInterval);
 
     private static RoundStarted RoundOf(ValidatorSetup setup, long height, int round) =>
         new(height, round, setup.Members[(height + round) % setup.Members.Length]);
@@ -55,14 +56,11 @@ internal sealed class Validator : ReceiveActor, IWithTimers
         if (_advisor is null) // Plain Tells may be lost.
             Timers.StartPeriodicTimer("resend", new ResendDue(), ResendInterval);
         _advisor?.Tell(round);
+        _ownRule?.Tell(round);
         if (round.Proposer == _setup.Name)
             Cast(Step.Propose, isForBlock: true);
-        else if (_setup.SkipsLaggards && round.Round < Faulty && HeightOf(round.Proposer) < round.Height - 2)
-            Skip();
         Decide();
     }
-
-    private long HeightOf(string member) => _heights.GetValueOrDefault(member);
 
     private void Skip()
     {
@@ -72,7 +70,7 @@ internal sealed class Validator : ReceiveActor, IWithTimers
 
     private void OnVote(Vote vote)
     {
-        _heights[vote.From] = Math.Max(vote.Height, HeightOf(vote.From));
+        _ownRule?.Tell(new Voted(vote.From, vote.Height));
         if (vote.Height < _round.Height)
             return;
         _votes.Add(vote);
@@ -91,9 +89,10 @@ internal sealed class Validator : ReceiveActor, IWithTimers
         if (Count(Step.Precommit, isForBlock: true) >= Quorum)
         {
             _setup.OnDecision(_round);
+            _ownRule?.Tell(new Decided(_round.Height));
             Timers.CancelAll();
             _isBetweenBlocks = true;
-            Timers.StartSingleTimer("block", MoveTo(_round.Height + 1), BlockInterval);
+            Timers.StartSingleTimer("block", MoveTo(_round.Height + 1), _setup.BlockInterval);
             return;
         }
         if (Count(Step.Prevote, isForBlock: true) >= Quorum || Count(Step.Prevote, isForBlock: false) >= Quorum)
@@ -168,8 +167,10 @@ internal sealed record ValidatorSetup(
     /// <summary>The circuits whose advice the node follows. Null if it sends plain Tells.</summary>
     public PeerCircuits? Circuits { get; init; }
 
-    /// <summary>Whether the node skips a proposer that it has not heard in the last two heights.</summary>
-    public bool SkipsLaggards { get; init; }
+    public required TimeSpan BlockInterval { get; init; }
+
+    /// <summary>Whether the node skips a proposer whose votes are late.</summary>
+    public bool SkipsLateVoters { get; init; }
 
     /// <summary>The member against whose blocks this node always votes.</summary>
     public string? Victim { get; init; }

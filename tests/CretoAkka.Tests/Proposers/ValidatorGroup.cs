@@ -10,12 +10,14 @@ internal sealed class ValidatorGroup : IDisposable
 
     private readonly Skipping _skipping;
     private readonly (string Name, string Victim)? _liar;
+    private readonly TimeSpan _blockInterval;
     private readonly SortedDictionary<long, RoundStarted> _decided = [];
     private readonly List<(string By, RoundStarted Round)> _skips = [];
 
-    public ValidatorGroup(Skipping skipping, (string Name, string Victim)? liar = null, string detours = "on")
+    public ValidatorGroup(
+        Skipping skipping, (string Name, string Victim)? liar = null, string detours = "on", bool isFast = false)
     {
-        (_skipping, _liar) = (skipping, liar);
+        (_skipping, _liar, _blockInterval) = (skipping, liar, Ms(isFast ? 10 : 200));
         var keys = Names.ToDictionary(name => (PeerId)name, _ => Ed25519PeerAuthenticator.CreateKeyPair());
         var publicKeys = keys.ToDictionary(key => key.Key, key => key.Value.PublicKey);
         Network = new()
@@ -68,7 +70,8 @@ internal sealed class ValidatorGroup : IDisposable
             round => _skips.Add((node.Name, round)))
         {
             Circuits = usesCircuits ? node.Circuits : null,
-            SkipsLaggards = _skipping.HasFlag(Skipping.OwnRule),
+            BlockInterval = _blockInterval,
+            SkipsLateVoters = _skipping.HasFlag(Skipping.OwnRule),
             Victim = _liar?.Name == node.Name ? _liar?.Victim : null,
         };
         return Props.Create(() => new Validator(setup));
