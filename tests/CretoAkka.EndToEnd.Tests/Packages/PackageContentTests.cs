@@ -41,7 +41,10 @@ public sealed class PackageContentTests(PackageFeed feed)
         Assert.Equal("README.md", told("readme"));
         Assert.NotNull(zip.GetEntry("README.md"));
         Assert.Contains("CHANGELOG.md", told("releaseNotes"), StringComparison.Ordinal);
-        Assert.NotNull(zip.GetEntry("CHANGELOG.md"));
+        using var reader = new StreamReader(zip.GetEntry("CHANGELOG.md")!.Open());
+        var changelog = reader.ReadToEnd();
+        Assert.Contains($"\n## {PackageFeed.Version}\n", changelog, StringComparison.Ordinal);
+        Assert.DoesNotContain("](", changelog, StringComparison.Ordinal);
         Assert.True(told("description").Length > 20, "a description of more than a few words");
         Assert.StartsWith("1.", told("version"), StringComparison.Ordinal);
     });
