@@ -45,7 +45,11 @@ public sealed class PreviousReleaseTests(PackageFeed feed)
     public Task A_binary_of_1_6_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("34c10243");
 
     [HistoryFact]
+    [Trait("Category", "Release")]
     public Task A_binary_of_1_7_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("0e3418c2");
+
+    [HistoryFact]
+    public Task A_binary_of_1_8_0_behaves_the_same_on_the_assemblies_of_today() => CompareAsync("6eca204b");
 
     [HistoryFact]
     [Trait("Category", "Release")]
@@ -104,7 +108,11 @@ public sealed class PreviousReleaseTests(PackageFeed feed)
     public Task A_node_of_1_6_0_keeps_the_messages_that_a_stopping_node_defers() => RestartBesideAsync("34c10243");
 
     [HistoryFact]
+    [Trait("Category", "Release")]
     public Task A_node_of_1_7_0_keeps_the_messages_that_a_stopping_node_defers() => RestartBesideAsync("0e3418c2");
+
+    [HistoryFact]
+    public Task A_node_of_1_8_0_keeps_the_messages_that_a_stopping_node_defers() => RestartBesideAsync("6eca204b");
 
     private async Task RestartBesideAsync(string commit)
     {
