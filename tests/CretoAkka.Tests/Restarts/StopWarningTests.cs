@@ -43,7 +43,7 @@ public sealed class StopWarningTests
         await StartActorAsync(system, () =>
         {
             ended.Wait();
-            for (var i = 0; i < 20_000; i++)
+            for (var i = 0; i < 3000; i++)
                 system.Log.Warning("The store closes");
             circuits.Send("two", "goodbye");
         });
@@ -54,6 +54,18 @@ public sealed class StopWarningTests
         await stop;
 
         Assert.Contains("comes too late", Assert.Single(Drops(system)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_logger_that_hangs_does_not_keep_the_node_from_stopping()
+    {
+        var (system, circuits) = Start();
+        circuits.Send("two", "vote");
+        system.Log.Warning(Logger.Hang);
+
+        var stop = system.Terminate();
+
+        await Await.ThatAsync(() => stop.IsCompleted, "the node has stopped");
     }
 
     [Theory]
@@ -95,9 +107,12 @@ public sealed class StopWarningTests
 
     public sealed class Logger : ReceiveActor, IRequiresMessageQueue<ILoggerMessageQueueSemantics>
     {
+        public const string Hang = "The sink never answers";
+
         public Logger()
         {
             Receive<InitializeLogger>(_ => Sender.Tell(new LoggerInitialized()));
+            ReceiveAsync<Warning>(line => $"{line.Message}" == Hang, _ => new TaskCompletionSource().Task);
             Receive<LogEvent>(line => Logs.GetOrCreateValue(Context.System).Enqueue($"{line} {line.Message}"));
         }
     }

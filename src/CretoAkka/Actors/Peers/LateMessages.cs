@@ -17,6 +17,9 @@ namespace CretoAkka.Peers;
 internal sealed class LateMessages(IActorRef supervisor, StopTally tally)
     : DirectActorRef(supervisor.Path / "late-messages", provider: null)
 {
+    private static readonly TimeSpan MaxWaitForLoggers = TimeSpan.FromSeconds(2);
+
+    private IActorRef? _waitingGuardian;
     private int _awaitedLoggers;
     private ILoggingAdapter? _logOfNextDrop;
 
@@ -54,8 +57,9 @@ internal sealed class LateMessages(IActorRef supervisor, StopTally tally)
                 tally.Log();
                 AwaitLoggers(guardian: sender);
                 break;
-            case ActorIdentity { MessageId: IActorRef guardian } when Interlocked.Decrement(ref _awaitedLoggers) == 0:
-                guardian.Tell(TerminationHookDone.Instance, this);
+            case ActorIdentity { MessageId: nameof(AwaitLoggers) } when Interlocked.Decrement(ref _awaitedLoggers) == 0:
+            case ReceiveTimeout:
+                EndHook();
                 break;
         }
     }
@@ -64,11 +68,17 @@ internal sealed class LateMessages(IActorRef supervisor, StopTally tally)
     private void AwaitLoggers(IActorRef guardian)
     {
         var loggers = tally.HasWarned ? LoggersOf(guardian) : [];
-        _awaitedLoggers = loggers.Count;
-        loggers.ForEach(logger => logger.Tell(new Identify(guardian), this));
+        (_waitingGuardian, _awaitedLoggers) = (guardian, loggers.Count);
+        loggers.ForEach(logger => logger.Tell(new Identify(nameof(AwaitLoggers)), this));
         if (loggers.Count == 0)
-            guardian.Tell(TerminationHookDone.Instance, this);
+            EndHook();
+        else
+            ((ActorRefWithCell)guardian).Underlying.System.Scheduler
+                .ScheduleTellOnce(MaxWaitForLoggers, this, ReceiveTimeout.Instance, ActorRefs.NoSender);
     }
+
+    private void EndHook() =>
+        Interlocked.Exchange(ref _waitingGuardian, null)?.Tell(TerminationHookDone.Instance, this);
 
     // Akka names them "log1-DefaultLogger" and so on.
     private static List<IActorRef> LoggersOf(IActorRef guardian) => [.. ((ActorRefWithCell)guardian).Children
