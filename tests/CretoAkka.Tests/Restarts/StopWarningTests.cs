@@ -76,6 +76,8 @@ public sealed class StopWarningTests
         var (system, circuits) = Start($"akka.coordinated-shutdown.run-by-actor-system-terminate = {isCoordinated}");
         circuits.Send("two", "vote");
         await Await.ThatAsync(() => circuits.GetMessages("two").Queued == 1, "the message waits");
+        for (var i = 0; i < 10_000; i++) // The guardian then takes a while to stop all its children.
+            system.ActorOf(Props.Empty);
 
         await system.Terminate();
 

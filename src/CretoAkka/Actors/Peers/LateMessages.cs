@@ -14,24 +14,18 @@ namespace CretoAkka.Peers;
 /// stop. This is no actor, because the application's actors may outlive all of the library's. Thread-safe.
 /// </summary>
 [SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
-internal sealed class LateMessages(IActorRef supervisor, StopTally tally)
+internal sealed class LateMessages(IActorRef supervisor, StopTally tally, ILoggingAdapter log)
     : DirectActorRef(supervisor.Path / "late-messages", provider: null)
 {
     private static readonly TimeSpan MaxWaitForLoggers = TimeSpan.FromSeconds(2);
 
     private IActorRef? _waitingGuardian;
     private int _awaitedLoggers;
-    private ILoggingAdapter? _logOfNextDrop;
+    private bool _warnsOfNextDrop;
 
-    /// <summary>Reports that the supervisor has stopped although the actor system goes on.</summary>
-    public void OnEarlyStop(ILoggingAdapter log)
-    {
-        log.Error(
-            "The circuits have been stopped although the actor system runs, so no message leaves or arrives. Do not "
-            + "stop {Supervisor}, as a PoisonPill to /user/* does. Restart this node",
-            supervisor.Path.ToStringWithoutAddress());
-        Volatile.Write(ref _logOfNextDrop, log);
-    }
+    /// <summary>Logs an error if the actor system goes on without the supervisor, which has just stopped.</summary>
+    /// <remarks>A guardian that stops its children answers nothing any more.</remarks>
+    public void OnSupervisorStopped(IActorRef guardian) => guardian.Tell(new Identify(nameof(OnEarlyStop)), this);
 
     /// <summary>Begins to listen. Calling it again changes nothing.</summary>
     public void Listen(ExtendedActorSystem system)
@@ -48,10 +42,14 @@ internal sealed class LateMessages(IActorRef supervisor, StopTally tally)
             case DeadLetter { Message: ICommand command and (Send or Relay), Recipient.Path: var path }
                 when path.Equals(supervisor.Path) || supervisor.Path.Equals(path.Parent):
                 tally.Add(command.Peer, count: 1);
-                Interlocked.Exchange(ref _logOfNextDrop, null)?.Warning(
-                    "Messages for {Peer} and all other peers are dropped, because the circuits have been stopped. "
-                    + "Restart this node",
-                    command.Peer);
+                if (Interlocked.Exchange(ref _warnsOfNextDrop, false))
+                    log.Warning(
+                        "Messages for {Peer} and all other peers are dropped, because the circuits have been stopped. "
+                        + "Restart this node",
+                        command.Peer);
+                break;
+            case ActorIdentity { MessageId: nameof(OnEarlyStop), Subject: not null }:
+                OnEarlyStop();
                 break;
             case TerminationHook:
                 tally.Log();
@@ -62,6 +60,15 @@ internal sealed class LateMessages(IActorRef supervisor, StopTally tally)
                 EndHook();
                 break;
         }
+    }
+
+    private void OnEarlyStop()
+    {
+        log.Error(
+            "The circuits have been stopped although the actor system runs, so no message leaves or arrives. Do not "
+            + "stop {Supervisor}, as a PoisonPill to /user/* does. Restart this node",
+            supervisor.Path.ToStringWithoutAddress());
+        Volatile.Write(ref _warnsOfNextDrop, true);
     }
 
     // Akka stops the loggers next, and a stopped logger passes the rest of its mailbox to the console.

@@ -54,7 +54,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         _names = new(peers, node);
         _quorumLog = new(_log, (change, detail) =>
             Context.System.EventStream.Publish(new QuorumNotice(quorum.Instance, change, detail)));
-        _late = new(Self, node.MessageLog.AtStop);
+        _late = new(Self, node.MessageLog.AtStop, _log);
         Receive<SessionProtocol.IInbound>(HandleInbound);
         Receive<QuarantineWanted>(_ => quorum.QuarantineProvenFaulty());
         Receive<BudgetFreed>(_ => quorum.QuarantineProvenFaulty());
@@ -131,8 +131,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     /// </summary>
     protected override void PostStop()
     {
-        if (((ActorRefWithCell)Context.Parent).Underlying is { ChildrenContainer.IsTerminating: false })
-            _late.OnEarlyStop(_log);
+        _late.OnSupervisorStopped(Context.Parent);
         _late.Listen((ExtendedActorSystem)Context.System); // In case there was no flush.
         _peers.EndMessages();
         _node.MessageLog.AtStop.OnFlushOver();
