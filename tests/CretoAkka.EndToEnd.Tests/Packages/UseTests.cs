@@ -30,6 +30,7 @@ public sealed class UseTests(PackageFeed feed)
         await two.SaysAsync("node-1 votes for ");
         using var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{Port(ports, "5101")}") };
         Assert.Equal("Healthy", await http.GetStringAsync("/health/ready"));
+        Assert.Equal("Healthy", await http.GetStringAsync("/health/restart"));
         Assert.Contains(
             "circuit_breaker_state{peer_id=\"node-2\"} 0", await http.GetStringAsync("/metrics"),
             StringComparison.Ordinal);
