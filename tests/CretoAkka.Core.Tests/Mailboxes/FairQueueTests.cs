@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using CretoAkka.Core.Mailboxes;
 
 namespace CretoAkka.Core.Tests.Mailboxes;
@@ -49,6 +50,28 @@ public sealed class FairQueueTests
     }
 
     [Fact]
+    public void The_only_client_can_become_a_member()
+    {
+        Add("1a");
+
+        _queue.Enqueue('x', "1", isClient: false);
+
+        Assert.Equal("1ax", Take());
+    }
+
+    [Fact]
+    public void The_names_of_idle_senders_are_not_kept_for_ever()
+    {
+        var first = AddAndTake(0);
+        for (var i = 1; i < 200; i++)
+            AddAndTake(i);
+
+        GC.Collect();
+
+        Assert.False(first.IsAlive);
+    }
+
+    [Fact]
     public void A_member_that_becomes_a_client_keeps_its_order()
     {
         Add("aaaaaaaa");
@@ -66,6 +89,15 @@ public sealed class FairQueueTests
             _queue.Enqueue('1', $"client-{i}", isClient: true);
 
         Assert.Equal((8, 1), (_queue.CountOf("a"), _queue.CountOf("client-0")));
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private WeakReference AddAndTake(int client)
+    {
+        var name = $"client-{client}";
+        _queue.Enqueue('1', name, isClient: true);
+        Take();
+        return new(name);
     }
 
     // A digit is a client.

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using CretoAkka.Authentication;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Tests.Support.Virtual;
 
 namespace CretoAkka.Tests.Diagnostics;
 
@@ -48,6 +49,21 @@ public sealed class MistakeWarningTests : IDisposable
     }
 
     [Fact]
+    public void Traits_of_an_interface_in_the_setup_get_the_warning_too()
+    {
+        var time = new VirtualTime();
+        var setup = new PeerCircuitsSetup { Time = time }.DeclareTraits<IUrgent>(_ => MessageTraits.Default);
+        using var system = ActorSystem.Create("a", VirtualCircuits.Setup().And(setup));
+        var warnings = new RecordingRef(system);
+        time.Follow(system);
+        system.EventStream.Subscribe(warnings, typeof(Akka.Event.Warning));
+
+        PeerCircuits.Get(system);
+
+        Assert.Matches("IUrgent have no effect", $"{Assert.Single(warnings.Messages)}");
+    }
+
+    [Fact]
     public void Stopping_all_user_actors_logs_an_error_and_the_first_lost_message_a_warning()
     {
         Start();
@@ -78,6 +94,16 @@ public sealed class MistakeWarningTests : IDisposable
         Assert.Equal(fits ? 0 : 1, Count("check that its private key fits", "b"));
 
         static (byte[] PrivateKey, byte[] PublicKey) CreateKeys() => Ed25519PeerAuthenticator.CreateKeyPair();
+    }
+
+    [Fact]
+    public void A_node_that_does_not_list_its_own_public_key_gets_no_warning()
+    {
+        _network.Authenticators = name => AuthenticNetworkTest.Of(name, known: name == "a" ? "b" : "a");
+
+        Start();
+
+        Assert.Empty(A.Warnings);
     }
 
     [Fact]

@@ -95,6 +95,12 @@ public sealed class MisleadingViewTests : IDisposable
         _network.Nodes["n3"].Kill();
         _network.Pass(TimeSpan.FromSeconds(10));
         Assert.Equal("Degraded", await http.GetStringAsync(url));
+
+        Circuits.RemovePeer("n3");
+        Circuits.SetMembership(1, ["n0", "n1", "n2", "store"]); // A member counts even if it gets only calls.
+        Circuits.ForceOpen("store");
+        var report = await app.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
+        Assert.Equal("Cut off: store.", report.Entries["restart"].Description);
     }
 
     [Fact]
