@@ -5,6 +5,15 @@ namespace CretoAkka.Tests.Gates;
 [Trait("Decision", "D19")]
 public sealed class PeerRoleTests
 {
+    [Fact]
+    public void A_reported_outcome_makes_an_unused_name_unknown_but_leaves_a_service_a_service()
+    {
+        Assert.Equal(PeerRole.Named, PeerRole.Unused.AfterReport());
+        Assert.Equal(PeerRole.Named, PeerRole.Heard.AfterReport());
+        Assert.Equal(PeerRole.Called, PeerRole.Called.AfterReport());
+        Assert.Equal(PeerRole.Added with { WasCalled = true }, PeerRole.Added.AfterReport());
+    }
+
     [Theory]
     [InlineData(true, false, "forgettable service")]
     [InlineData(true, true, "forgettable unknown")]
