@@ -35,15 +35,16 @@ public sealed record ResendVotes(PeerId Peer);
 
 public sealed class LateVoterAdvisor : ReceiveActor, IWithTimers
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(0.5);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(0.5); // Above your longest round trip.
 
     public LateVoterAdvisor(string[] members, IActorRef replica, int f)
     {
-        var votedIn = members.ToDictionary(member => member, _ => 0L);
+        Dictionary<string, long> votedIn = [];
+        long LastVoteOf(string member) => votedIn.GetValueOrDefault(member);
         string[] late = [];
-        Receive<Voted>(vote => votedIn[vote.Member] = Math.Max(vote.Height, votedIn[vote.Member]));
+        Receive<Voted>(vote => votedIn[vote.Member] = Math.Max(vote.Height, LastVoteOf(vote.Member)));
         Receive<Decided>(block => Timers.StartSingleTimer(block, new VotesDue(block.Height), Patience));
-        Receive<VotesDue>(due => late = Array.FindAll(members, member => votedIn[member] < due.Height));
+        Receive<VotesDue>(due => late = Array.FindAll(members, member => LastVoteOf(member) < due.Height));
         Receive<RoundStarted>(round =>
         {
             var isTenthTurn = round.Height / members.Length % 10 == 0; // All nodes must choose the same turns.

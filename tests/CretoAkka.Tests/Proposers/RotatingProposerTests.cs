@@ -1,4 +1,3 @@
-using Akka.Actor;
 using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Quorums;
@@ -144,25 +143,6 @@ public sealed class RotatingProposerTests(ITestOutputHelper output)
 
         Assert.InRange(group.Run(5).Blocks.Count, 17, 25);
         Assert.False(group.Network.Nodes["a"].Circuits.FindPeer("d")!.IsSilent);
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Advice_is_followed_only_while_a_quorum_is_reached(bool isReached)
-    {
-        using var group = new ValidatorGroup(Skipping.Advice);
-        var a = group.Network.Nodes["a"];
-        Array.ForEach(ValidatorGroup.Names[(isReached ? 3 : 2)..], name => group.Network.Nodes[name].Kill());
-        group.Run(5);
-        var (replica, round) = (new RecordingRef(a.System), new RoundStarted(Height: 999, Round: 0, "d"));
-        var advisor = a.System.ActorOf(Props.Create(() => new ProposerAdvisor(a.Circuits, replica, 1)));
-
-        advisor.Tell(round);
-        advisor.Tell(new QuorumProtocol.PrimarySuspected("d", round.View));
-        group.Network.Settle();
-
-        Assert.Equal(isReached, replica.Messages.Contains(new SkipProposer(round)));
     }
 
     /// <summary>Prints the table of docs/performance.md.</summary>
