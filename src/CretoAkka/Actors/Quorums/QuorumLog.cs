@@ -77,7 +77,7 @@ internal sealed class QuorumLog(ILoggingAdapter log, Action<QuorumChange, string
         }
         if (!seemsCutOff || _outage.WasCutOff)
             return;
-        log.Warning(QuorumWords.CutOff);
+        log.Warning("{Advice}", QuorumWords.CutOff);
         announce(QuorumChange.CutOff, QuorumWords.CutOff);
         _outage.WasCutOff = true;
     }
