@@ -19,6 +19,7 @@ internal sealed class LateMessages(IActorRef supervisor, StopTally tally, ILoggi
 {
     private static readonly TimeSpan MaxWaitForLoggers = TimeSpan.FromSeconds(2);
 
+    private IScheduler? _scheduler;
     private IActorRef? _waitingGuardian;
     private int _awaitedLoggers;
     private bool _warnsOfNextDrop;
@@ -30,6 +31,7 @@ internal sealed class LateMessages(IActorRef supervisor, StopTally tally, ILoggi
     /// <summary>Begins to listen. Calling it again changes nothing.</summary>
     public void Listen(ExtendedActorSystem system)
     {
+        _scheduler = system.Scheduler;
         if (system.EventStream.Subscribe(this, typeof(DeadLetter)))
             system.SystemGuardian.Tell(RegisterTerminationHook.Instance, this);
     }
@@ -80,14 +82,13 @@ internal sealed class LateMessages(IActorRef supervisor, StopTally tally, ILoggi
         if (loggers.Count == 0)
             EndHook();
         else
-            ((ActorRefWithCell)guardian).Underlying.System.Scheduler
-                .ScheduleTellOnce(MaxWaitForLoggers, this, ReceiveTimeout.Instance, ActorRefs.NoSender);
+            _scheduler!.ScheduleTellOnce(MaxWaitForLoggers, this, ReceiveTimeout.Instance, ActorRefs.NoSender);
     }
 
     private void EndHook() =>
         Interlocked.Exchange(ref _waitingGuardian, null)?.Tell(TerminationHookDone.Instance, this);
 
     // Akka names them "log1-DefaultLogger" and so on.
-    private static List<IActorRef> LoggersOf(IActorRef guardian) => [.. ((ActorRefWithCell)guardian).Children
+    private static List<IActorRef> LoggersOf(IActorRef guardian) => [.. LiveActor.ChildrenOf(guardian)
         .Where(static child => child.Path.Name is ['l', 'o', 'g', >= '0' and <= '9', ..])];
 }
