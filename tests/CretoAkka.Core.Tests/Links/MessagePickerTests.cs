@@ -74,6 +74,26 @@ public sealed class MessagePickerTests : OrderedLinkWorld
     }
 
     [Fact]
+    public void At_the_mailbox_limit_a_reply_to_an_actor_changes_streams_only_when_its_frame_is_known_to_be_discarded()
+    {
+        Send("takes the marker");
+        Arrive();
+        Peer.Target.Exists = false;
+        Send("a");
+        Send("to actor", 10, ToActor);
+
+        Take(PeersAck(frames: 1) with { Mailbox = MailboxState.Full });
+        Assert.Empty(SentAs(MessageClass.Critical));
+
+        for (var i = 0; i < 5; i++)
+        {
+            Pass(T / 10);
+            Take(PeersAck() with { Mailbox = MailboxState.Full });
+        }
+        Assert.Equal(["takes the marker", "to actor"], Peer.Delivered);
+    }
+
+    [Fact]
     public void The_lowest_stream_keeps_its_messages_while_no_reply_to_an_Ask_waits()
     {
         Defer(MessageClass.Critical, MessageClass.Normal, MessageClass.Bulk);
