@@ -1,6 +1,9 @@
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Dispatch;
+using Akka.Dispatch.MessageQueues;
+using CretoAkka.AkkaInternals;
 using CretoAkka.Configuration;
 
 namespace CretoAkka.Tests.Sessions;
@@ -19,6 +22,8 @@ public sealed class MailboxLimitTests : IDisposable
     private VirtualNode A => _network.Nodes["a"];
 
     private VirtualNode T => _network.Nodes["t"];
+
+    private IEnumerable<int> Blocks => _done.Where(number => number >= 0);
 
     public void Dispose() => _network.Dispose();
 
@@ -54,14 +59,18 @@ public sealed class MailboxLimitTests : IDisposable
     }
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
-    public void Replies_to_an_actor_arrive_once_and_in_order_although_frames_are_lost(int seed)
+    [InlineData(1, 0)]
+    [InlineData(2, 0)]
+    [InlineData(3, 0)]
+    [InlineData(4, 50)]
+    [InlineData(5, 150)]
+    [InlineData(6, 400)]
+    public void Replies_to_an_actor_arrive_once_and_in_order_although_frames_are_lost_or_late(int seed, int maxDelay)
     {
         Start("", helper: _ => null);
         var (random, replies, asked) = (new Random(seed), new RecordingRef(T.System), 0);
         _network.Wire("a", "t").Loses = _ => random.Next(50) == 0;
+        _network.Wire("a", "t").Delay = _ => Ms(5 + random.Next(maxDelay));
 
         _network.Pass(Seconds(2.5), () =>
         {
@@ -107,16 +116,16 @@ public sealed class MailboxLimitTests : IDisposable
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void In_a_priority_mailbox_the_limit_stops_a_flood_but_no_peer_that_passes_a_backlog(bool isFlood)
+    [InlineData(typeof(LargeFirstMailbox), true)]
+    [InlineData(typeof(LargeFirstMailbox), false)]
+    [InlineData(typeof(OwnQueueMailbox), true)]
+    [InlineData(typeof(OwnQueueMailbox), false)]
+    public void In_a_priority_mailbox_the_limit_stops_a_flood_but_no_peer_that_passes_a_backlog(
+        Type mailbox, bool isFlood)
     {
-        Start($"""
-            large-first.mailbox-type = "{typeof(LargeFirstMailbox).AssemblyQualifiedName}"
-            akka.actor.deployment."/replica".mailbox = large-first
-            """, helper: _ => null, cost: 2);
+        Start(MailboxOf(mailbox), helper: _ => null, cost: 2);
         for (var i = 0; i < 3000 && !isFlood; i++)
-            _worker.Tell(BitConverter.GetBytes(-1));
+            _worker.Tell(Vote());
         var sent = 0;
 
         _network.Pass(Seconds(2), () =>
@@ -126,8 +135,80 @@ public sealed class MailboxLimitTests : IDisposable
         });
 
         Assert.Equal(isFlood, T.Warnings.Any(line => line.Contains("a must keep", StringComparison.Ordinal)));
-        Assert.InRange(isFlood ? Waiting(_worker) : sent - _done.Count(number => number >= 0), 0, 110);
+        Assert.InRange(isFlood ? Waiting(_worker) : sent - Blocks.Count(), 0, 110);
     }
+
+    // The actor takes more messages than the peer sends blocks, so its counters do not show that the blocks pile up.
+    [Theory]
+    [InlineData(typeof(SmallFirstMailbox), "a")]
+    [InlineData(typeof(SmallFirstMailbox), "b")]
+    [InlineData(typeof(UnstableSmallFirstMailbox), "a")]
+    [InlineData(typeof(UnstableSmallFirstMailbox), "b")]
+    public void In_a_priority_mailbox_the_limit_stops_blocks_that_wait_behind_votes(Type mailbox, string voter)
+    {
+        Start(MailboxOf(mailbox), helper: _ => null, cost: 2);
+        _network.Start("b").Circuits.AddPeer("t", VirtualNode.AddressOf("t"));
+        var sent = 0;
+
+        _network.Pass(Seconds(4), () =>
+        {
+            A.Circuits.Send("t", Job(sent++));
+            for (var i = 0; i < 5; i++)
+                _network.Nodes[voter].Circuits.Send("t", Vote());
+            Measure();
+        });
+        _network.PassUntil(() => Blocks.Count() == sent, Seconds(10), Measure);
+
+        Assert.InRange(_mostWaiting, 90, voter == "a" ? 600 : 120);
+        Assert.Equal(Enumerable.Range(0, sent), Blocks.Order());
+        Assert.Contains(T.Warnings, line => line.Contains("a must keep", StringComparison.Ordinal));
+        Assert.DoesNotContain(T.Warnings, line => line.Contains("b must keep", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Blocks_that_pass_their_senders_own_votes_in_a_priority_mailbox_no_longer_count()
+    {
+        Start(MailboxOf(typeof(LargeFirstMailbox)), helper: _ => null, cost: 5);
+        var sent = 0;
+
+        _network.Pass(Seconds(4), () =>
+        {
+            A.Circuits.Send("t", Job(sent++));
+            A.Circuits.Send("t", Job(sent++));
+            A.Circuits.Send("t", Vote());
+        });
+
+        Assert.InRange(Waiting(_worker), 300, 500);
+        Assert.DoesNotContain(T.Warnings, line => line.Contains("must keep", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_block_that_has_left_a_priority_mailbox_is_not_kept_alive()
+    {
+        Start(MailboxOf(typeof(LargeFirstMailbox)), helper: _ => null, cost: 10);
+        for (var i = 0; i < 1000; i++)
+            _worker.Tell(Vote());
+
+        A.Circuits.Send("t", Job(0));
+        _network.Pass(Ms(5));
+        var block = WaitingBlock();
+        _network.Pass(Seconds(1));
+        GC.Collect();
+
+        Assert.Equal([0], Blocks);
+        Assert.False(block.IsAlive);
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)] // The test's own frame must hold no reference to the block.
+    private WeakReference WaitingBlock() => new(PriorityQueueReader.Of(LiveActor.Of(_worker)!.Queue)!.Messages()
+        .Single(message => message is byte[] { Length: > 4 }));
+
+    private static string MailboxOf(Type type) => $"""
+        own.mailbox-type = "{type.AssemblyQualifiedName}"
+        akka.actor.deployment."/replica".mailbox = own
+        """;
+
+    private static byte[] Vote() => BitConverter.GetBytes(-1);
 
     private static int Waiting(IActorRef actor) => ((ActorRefWithCell)actor).Underlying.NumberOfMessages;
 
@@ -178,6 +259,37 @@ public sealed class MailboxLimitTests : IDisposable
         : UnboundedStablePriorityMailbox(settings, config)
     {
         protected override int PriorityGenerator(object message) => message is byte[] { Length: > 4 } ? 0 : 1;
+    }
+
+    private sealed class SmallFirstMailbox(Settings settings, Config config)
+        : UnboundedStablePriorityMailbox(settings, config)
+    {
+        protected override int PriorityGenerator(object message) => message is byte[] { Length: > 4 } ? 1 : 0;
+    }
+
+    private sealed class UnstableSmallFirstMailbox(Settings settings, Config config)
+        : UnboundedPriorityMailbox(settings, config)
+    {
+        protected override int PriorityGenerator(object message) => message is byte[] { Length: > 4 } ? 1 : 0;
+    }
+
+    // Serves large messages first, from a queue that the library cannot look into.
+    private sealed class OwnQueueMailbox(Settings settings, Config config)
+        : MailboxType(settings, config), IProducesMessageQueue<OwnQueue>
+    {
+        public override IMessageQueue Create(IActorRef owner, ActorSystem system) => new OwnQueue();
+    }
+
+    private sealed class OwnQueue : BlockingMessageQueue
+    {
+        private readonly PriorityQueue<Envelope, bool> _queue = new();
+
+        protected override int LockedCount => _queue.Count;
+
+        protected override void LockedEnqueue(Envelope envelope) =>
+            _queue.Enqueue(envelope, envelope.Message is not byte[] { Length: > 4 });
+
+        protected override bool LockedTryDequeue(out Envelope envelope) => _queue.TryDequeue(out envelope, out _);
     }
 
     // Passes a question on in its own name, and the answer back.

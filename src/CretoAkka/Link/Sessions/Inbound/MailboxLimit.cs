@@ -1,7 +1,5 @@
 using Akka.Actor;
-using CretoAkka.AkkaInternals;
 using CretoAkka.Configuration;
-using CretoAkka.Core.Mailboxes;
 using CretoAkka.Gates;
 
 namespace CretoAkka.Sessions.Inbound;
@@ -14,20 +12,27 @@ internal sealed class MailboxLimit(ICircuitView view, NodeContext node)
 {
     private const long MaxUnreadBytes = 1024 * 1024;
 
+    // While the peer is held back, each message that a recount has looked at delays the next recount by this much.
+    private static readonly TimeSpan RecountPause = TimeSpan.FromMicroseconds(2);
+
     private readonly long _limit = node.Settings.Fallback.HeapBytes;
-    private readonly Dictionary<IActorRef, Recipient> _recipients = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<IActorRef, PeerBacklog> _backlogs = new(ReferenceEqualityComparer.Instance);
     private long _unreadBytes;
+    private TimeSpan _nextRecount;
 
     /// <summary>Whether the peer must keep its further messages.</summary>
     public bool IsReached { get; private set; }
 
+    // The peer sends a whole window before it learns of the limit, so it goes on only when there is some room.
+    private bool IsFull => _backlogs.Sum(pair => pair.Value.Bytes) >= (IsReached ? _limit - (_limit / 16) : _limit);
+
     /// <summary>Counts a message of the peer that an actor was told.</summary>
-    public void Add(IActorRef actor, int bytes)
+    public void Add(IActorRef actor, object message, int bytes)
     {
-        if (!_recipients.TryGetValue(actor, out var recipient))
-            _recipients[actor] = recipient = new(LiveActor.Of(actor) is { MayReorder: true });
+        if (!_backlogs.TryGetValue(actor, out var backlog))
+            _backlogs[actor] = backlog = PeerBacklog.Of(view.Peer.Id, actor);
         bytes += FallbackSettings.MessageOverhead;
-        recipient.Added = (recipient.Added.Messages + 1, recipient.Added.Bytes + bytes);
+        backlog.Add(message, bytes);
         _unreadBytes += bytes;
         if (_unreadBytes >= Math.Min(MaxUnreadBytes, _limit / 64)) // Reading at every message would slow a stream down.
             ReadMailboxes();
@@ -42,30 +47,20 @@ internal sealed class MailboxLimit(ICircuitView view, NodeContext node)
 
     private void ReadMailboxes()
     {
-        var (now, total) = (view.Now, 0L);
-        foreach (var (actor, recipient) in _recipients)
-        {
-            recipient.Share.Update(LiveActor.Of(actor)?.ReadMailbox(view.Peer.Id) ?? default, recipient.Added, now);
-            recipient.Added = default;
-            total += recipient.Share.Bytes;
-            if (recipient.Share.Messages == 0)
-                _recipients.Remove(actor);
-        }
+        var now = view.Now;
         _unreadBytes = 0;
-        // The peer sends a whole window before it learns of the limit, so it goes on only when there is some room.
-        IsReached = total >= (IsReached ? _limit - (_limit / 16) : _limit);
+        foreach (var (actor, backlog) in _backlogs)
+        {
+            backlog.Update(now);
+            if (backlog.Bytes == 0)
+                _backlogs.Remove(actor);
+        }
+        if (IsFull && (!IsReached || now >= _nextRecount))
+            _nextRecount = now + (RecountPause * _backlogs.Values.Sum(backlog => backlog.Recount()));
+        IsReached = IsFull;
         if (!IsReached)
             return;
         view.Peer.FloodedAt = now;
-        node.MessageLog.MailboxLimit(view.Peer.Id, _recipients.MaxBy(pair => pair.Value.Share.Bytes).Key.Path);
-    }
-
-    // In a priority mailbox, only what must still be waiting counts, or a peer would pay for the backlog of others.
-    private sealed class Recipient(bool mayReorder)
-    {
-        public MailboxShare Share { get; } = new(isServedFirst: mayReorder);
-
-        /// <summary>The messages since the last reading.</summary>
-        public (int Messages, long Bytes) Added { get; set; }
+        node.MessageLog.MailboxLimit(view.Peer.Id, _backlogs.MaxBy(pair => pair.Value.Bytes).Key.Path);
     }
 }

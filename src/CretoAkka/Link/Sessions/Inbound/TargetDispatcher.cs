@@ -78,7 +78,7 @@ internal sealed class TargetDispatcher(
         message = AskFailures.Translate(message, target, view.Peer.Id);
         var told = delivery is { } number ? new CircuitProtocol.Delivery(view.Peer.Id, message, number) : message;
         Tell(target, told, sender);
-        Limit.Add(target, payload.Bytes);
+        Limit.Add(target, told, payload.Bytes);
         return Dispatched.ToTarget;
     }
 
@@ -131,8 +131,9 @@ internal sealed class TargetDispatcher(
     {
         if (targets.Resolve(path) is not { } recipient)
             return Dispatched.NoActor;
-        Tell(recipient, AskFailures.Translate(message, recipient, view.Peer.Id), sender);
-        Limit.Add(recipient, bytes);
+        message = AskFailures.Translate(message, recipient, view.Peer.Id);
+        Tell(recipient, message, sender);
+        Limit.Add(recipient, message, bytes);
         return Dispatched.Elsewhere;
     }
 
