@@ -86,6 +86,8 @@ public sealed class Raft : ReceiveActor, IWithTimers
         if (stand.Term != _term || IsLeader)
             return;
         Timers.StartSingleTimer("early-election", new ElectionDue(), stand.Delay);
+        if (stand.IgnoresLeader)
+            Timers.StartSingleTimer("ignore-leader", new LeaderSilent(), _electionTimeout);
         ForgetLeader();
     }
 
@@ -105,6 +107,7 @@ public sealed class Raft : ReceiveActor, IWithTimers
         if (IsLeader)
             StepDown();
         (_term, _votedFor, _leader) = (term, null, null);
+        Timers.Cancel("ignore-leader");
         _preVoters.Clear();
         _voters.Clear();
     }
@@ -226,6 +229,8 @@ public sealed class Raft : ReceiveActor, IWithTimers
     private void OnAppend(Append append)
     {
         AdvanceTerm(append.Term);
+        if (Timers.IsTimerActive("ignore-leader"))
+            return;
         if (append.Term == _term)
         {
             SetLeader(Sender);

@@ -42,7 +42,9 @@ public sealed class RaftAdvisor : ReceiveActor, IWithTimers
         Receive<QuorumProtocol.PrimarySuspected>(advice =>
         {
             // Failed calls cause advice too. Keep a leader that still answers, and look again well within a turn.
-            if (circuits.FindPeer(advice.Primary) is { IsSilent: false, Stats.Mode: not CircuitMode.Quarantined })
+            var leader = circuits.FindPeer(advice.Primary);
+            var isQuarantined = leader?.Stats.Mode == CircuitMode.Quarantined;
+            if (leader is { IsSilent: false } && !isQuarantined)
             {
                 Timers.StartSingleTimer("advice", advice, Turn / 10);
                 return;
@@ -51,7 +53,7 @@ public sealed class RaftAdvisor : ReceiveActor, IWithTimers
             // If all followers stood at once, they would split the vote.
             var followers = members.Where(name => name != advice.Primary.Value).Order(StringComparer.Ordinal).ToList();
             var position = (followers.IndexOf(circuits.Self.Value) + advice.View) % followers.Count;
-            raft.Tell(new StandAfter(position * Turn, advice.View));
+            raft.Tell(new StandAfter(position * Turn, advice.View, IgnoresLeader: isQuarantined));
         });
     }
 

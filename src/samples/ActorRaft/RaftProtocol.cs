@@ -43,7 +43,9 @@ public static class RaftProtocol
     public sealed record Start(IActorRef[] Peers) : INoSerializationVerificationNeeded;
 
     /// <summary>The leader has failed: stand after a delay, unless this node first votes or hears a leader.</summary>
-    public sealed record StandAfter(TimeSpan Delay, long Term) : INoSerializationVerificationNeeded;
+    /// <remarks>With <c>IgnoresLeader</c>, the leader of this term is not heard for an election timeout.</remarks>
+    public sealed record StandAfter(TimeSpan Delay, long Term, bool IgnoresLeader = false)
+        : INoSerializationVerificationNeeded;
 
     /// <summary>Published on the event stream when this node stands for election.</summary>
     public sealed record ElectionStarted(long Term) : INoSerializationVerificationNeeded;

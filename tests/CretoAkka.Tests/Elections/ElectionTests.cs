@@ -45,21 +45,31 @@ public class ElectionTests
     });
 
     [Fact]
-    public void The_advisor_lets_a_follower_stand_against_a_quarantined_leader_that_still_answers()
+    public void A_quarantined_leader_that_still_answers_is_replaced_before_any_timeout() => Assert.All(Seeds, seed =>
     {
-        using var raft = new VirtualRaft(new(Seed: 1));
-        var follower = raft.Network.Nodes[raft.Followers[0]];
-        var told = new RecordingRef(follower.System);
-        string[] members = [.. raft.Network.Nodes.Keys];
-        var advisor = follower.System.ActorOf(Props.Create(() => new RaftAdvisor(told, members)));
-        follower.System.EventStream.Subscribe(advisor, typeof(QuorumProtocol.PrimarySuspected));
+        using var raft = new VirtualRaft(new(seed) { ElectionTimeout = Seconds(5) });
+        var leader = raft.Leader;
 
         foreach (var name in raft.Followers)
-            raft.Network.Nodes[name].Circuits.ReportEvidence(raft.Leader, EvidenceKind.Equivocation);
-        raft.Pass(1000);
+            raft.Network.Nodes[name].Circuits.ReportEvidence(leader, EvidenceKind.Equivocation);
 
-        Assert.False(follower.Circuits.FindPeer(raft.Leader)!.IsSilent);
-        Assert.Contains(told.Messages, message => message is RaftProtocol.StandAfter);
+        Assert.InRange(raft.PassUntilCommit(), TimeSpan.Zero, Seconds(2));
+        Assert.NotEqual(leader, raft.Leader);
+    });
+
+    [Fact]
+    public void A_follower_that_alone_ignores_its_leader_follows_it_again_after_an_election_timeout()
+    {
+        using var raft = new VirtualRaft(new(Seed: 1));
+        var follower = raft.Followers[0];
+
+        raft.AnswerOf(follower, new StandAfter(TimeSpan.Zero, raft.Term, IgnoresLeader: true));
+        raft.Pass(900);
+        Assert.InRange(raft.LogOf(follower)!.CommitIndex, 0, raft.Commits[^10].Index);
+
+        raft.Pass(1500);
+        Assert.InRange(raft.LogOf(follower)!.CommitIndex, raft.Commits[^10].Index, int.MaxValue);
+        Assert.Equal(0, raft.Elections);
     }
 
     [Fact]
