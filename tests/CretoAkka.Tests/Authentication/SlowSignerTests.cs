@@ -34,6 +34,29 @@ public sealed class SlowSignerTests : AuthenticNetworkTest
     }
 
     [Fact]
+    public void Replayed_hellos_do_not_make_a_slow_signer_skip_a_new_one()
+    {
+        var (a, _) = Joined();
+        Network.Wire("a", "b").IsCut = true;
+        Network.PassUntil(() => Network.LogOf<Hello>("a").Count(sent => sent.What.Ping > 1) >= 3, Seconds(20));
+        Network.Wire("a", "b").IsCut = false;
+        var hellos = Network.LogOf<Hello>("a").TakeLast(3).Select(sent => sent.What).ToArray();
+        _signsIn = Ms(50);
+        Send(hellos[1]);
+        Network.Pass(Ms(160));
+
+        Send(hellos[0]);
+        Send(hellos[1]);
+        Send(hellos[2]);
+        Network.Pass(Ms(20));
+
+        Assert.Single(hellos.DistinctBy(hello => hello.Nonce));
+        Assert.Contains(Network.LogOf<Welcome>("b"), sent => sent.What.Ping == hellos[2].Ping);
+
+        void Send(Hello hello) => a.Send("b", hello, a.Circuits.Find(B)!.Peer.Actor);
+    }
+
+    [Fact]
     public void A_slow_signer_repeats_its_own_hello_less_often_and_still_gets_its_session()
     {
         var b = Network.Start("b");

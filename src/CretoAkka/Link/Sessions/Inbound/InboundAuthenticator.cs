@@ -22,7 +22,10 @@ internal sealed class InboundAuthenticator(
     private static readonly TimeSpan MaxLeadOfCopy = TimeSpan.FromSeconds(3);
 
     private TimeSpan _nextDenial;
-    private SigningPace _signing;
+
+    // A hello that is not the newest of its session may be a replay, and must not make this node skip a new one.
+    private SigningPace _newHellos;
+    private SigningPace _otherHellos;
 
     // The session of the last verified frame, and whether an invalid frame of that session has already been reported as
     // evidence against the peer.
@@ -38,13 +41,15 @@ internal sealed class InboundAuthenticator(
     public Welcome? Answer(Hello hello)
     {
         var began = node.Clock.Now;
-        if (_signing.Skips(hello.Nonce, began))
+        var isNew = hello.Ping > (sessions.Find(hello.Nonce)?.Proof?.HighestPing ?? 0);
+        ref var signing = ref isNew ? ref _newHellos : ref _otherHellos;
+        if (signing.Skips(hello.Nonce, began))
             return null;
         var welcome = Handshake.Answer(hello);
         if (welcome is null)
             Drop(AuthenticationFailure.Forged);
         else
-            _signing.OnSigned(hello.Nonce, began, node.Clock.Now);
+            signing.OnSigned(hello.Nonce, began, node.Clock.Now);
         return welcome;
     }
 

@@ -40,7 +40,7 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
                 : null;
         if ((known ?? Propose(handshake)) is not { } session)
             return null;
-        session.Hello = m;
+        (session.Hello, session.HighestPing) = (m, Math.Max(session.HighestPing, m.Ping));
         return Sign(handshake, m.Ping, session.Version, session.OwnKey);
     }
 
@@ -129,6 +129,9 @@ internal sealed record AgreedKeys(
 {
     /// <summary>The number of the latest hop of a detour, or 0 if none has arrived.</summary>
     public long LastDetoured { get; set; }
+
+    /// <summary>The highest number of a hello that was answered.</summary>
+    public long HighestPing { get; set; }
 
     /// <summary>The latest hello whose signature was valid.</summary>
     public Hello? Hello { get; set; }
