@@ -17,11 +17,7 @@ namespace CretoAkka.Peers;
 internal sealed class LateMessages(IActorRef supervisor, StopTally tally, ILoggingAdapter log)
     : DirectActorRef(supervisor.Path / "late-messages", provider: null)
 {
-    private static readonly TimeSpan MaxWaitForLoggers = TimeSpan.FromSeconds(2);
-
     private IScheduler? _scheduler;
-    private IActorRef? _waitingGuardian;
-    private int _awaitedLoggers;
     private bool _warnsOfNextDrop;
 
     /// <summary>Logs an error if the actor system goes on without the supervisor, which has just stopped.</summary>
@@ -54,12 +50,7 @@ internal sealed class LateMessages(IActorRef supervisor, StopTally tally, ILoggi
                 OnEarlyStop();
                 break;
             case TerminationHook:
-                tally.Log();
-                AwaitLoggers(guardian: sender);
-                break;
-            case ActorIdentity { MessageId: nameof(AwaitLoggers) } when Interlocked.Decrement(ref _awaitedLoggers) == 0:
-            case ReceiveTimeout:
-                EndHook();
+                OnTermination(guardian: sender);
                 break;
         }
     }
@@ -73,22 +64,15 @@ internal sealed class LateMessages(IActorRef supervisor, StopTally tally, ILoggi
         Volatile.Write(ref _warnsOfNextDrop, true);
     }
 
-    // Akka stops the loggers next, and a stopped logger passes the rest of its mailbox to the console.
-    private void AwaitLoggers(IActorRef guardian)
+    // Akka stops the loggers as soon as the hook is done.
+    private void OnTermination(IActorRef guardian)
     {
-        var loggers = tally.HasWarned ? LoggersOf(guardian) : [];
-        (_waitingGuardian, _awaitedLoggers) = (guardian, loggers.Count);
-        loggers.ForEach(logger => logger.Tell(new Identify(nameof(AwaitLoggers)), this));
-        if (loggers.Count == 0)
-            EndHook();
+        tally.Log();
+        if (tally.HasWarned)
+            LoggerFlush.Begin(guardian, _scheduler!, EndHook);
         else
-            _scheduler!.ScheduleTellOnce(MaxWaitForLoggers, this, ReceiveTimeout.Instance, ActorRefs.NoSender);
+            EndHook();
+
+        void EndHook() => guardian.Tell(TerminationHookDone.Instance, this);
     }
-
-    private void EndHook() =>
-        Interlocked.Exchange(ref _waitingGuardian, null)?.Tell(TerminationHookDone.Instance, this);
-
-    // Akka names them "log1-DefaultLogger" and so on.
-    private static List<IActorRef> LoggersOf(IActorRef guardian) => [.. LiveActor.ChildrenOf(guardian)
-        .Where(static child => child.Path.Name is ['l', 'o', 'g', >= '0' and <= '9', ..])];
 }
