@@ -47,7 +47,7 @@ internal sealed record NodeContext(
     /// </summary>
     public bool HasStarted { get => _hasStarted; set => _hasStarted = value; }
 
-    public NodeClock Clock { get; init; } = new(TimeProvider.System);
+    public required NodeClock Clock { get; init; }
 
     /// <summary>The peers and the members.</summary>
     public required IPeerDirectory Peers { get; init; }
