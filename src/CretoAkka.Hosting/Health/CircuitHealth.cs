@@ -31,7 +31,9 @@ internal static class CircuitHealth
         if (quorum.Membership is not { } members)
             return trouble.Length == 0 ? Healthy("No peer is cut off.", data) : Degraded(trouble, data);
 
-        var (cut, reached) = (WeightOf(members, peers, PeerReach.CutOff), quorum.Reached ?? 0);
+        var cut = quorum.WeightOf(
+            from peer in peers where peer.Reach == PeerReach.CutOff && peer.Peer != circuits.Self select peer.Peer);
+        var reached = quorum.Reached ?? 0;
         foreach (var (word, weight) in Numbers(members.Rule, cut, reached))
             data[word] = long.CreateSaturating(weight);
         if (!quorum.IsQuorumReached)
@@ -114,10 +116,6 @@ internal static class CircuitHealth
         let names = string.Join(", ", side)
         let who = side.Key ? (First: "This process", Else: names) : (First: names, Else: "this process")
         select $"{who.First} must restart, or else {who.Else}: Akka.Remote has quarantined their connection.";
-
-    private static Int128 WeightOf(Membership members, IReadOnlyList<PeerReport> peers, PeerReach reach) => peers
-        .Where(peer => peer.Reach == reach && peer.Peer.Value != members.Self)
-        .Aggregate(Int128.Zero, (sum, peer) => sum + members.WeightOf(peer.Peer.Value));
 
     private static (string Word, Int128 Weight)[] Numbers(QuorumRule rule, Int128 cut, Int128 reached) =>
         [("cut-off", cut), ("tolerated", rule.Faulty), ("within-reach", reached), ("quorum", rule.Quorum)];
