@@ -1,8 +1,8 @@
+using System.Text.Json.Serialization;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Latency;
 using CretoAkka.Quorums;
-using System.Text.Json.Serialization;
 
 namespace CretoAkka;
 

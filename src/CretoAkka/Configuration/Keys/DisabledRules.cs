@@ -3,7 +3,7 @@ using CretoAkka.Configuration.Hocon;
 namespace CretoAkka.Configuration.Keys;
 
 /// <summary>Finds a changed setting of a rule that is not enabled, such as <c>failure-rate.rate</c>.</summary>
-/// <remarks>Peers and instances inherit settings, so a rule counts as enabled if any heir enables it.</remarks>
+/// <remarks>Peers and instances inherit settings, so a rule counts as enabled if any of them enables it.</remarks>
 internal static class DisabledRules
 {
     private const string Session = "session";
@@ -28,17 +28,17 @@ internal static class DisabledRules
         return rules.SelectMany(rule => Changed(section, rule, reference).Take(1));
     }
 
-    private static IEnumerable<Rule> Disabled(string[] above, CretoSettings own, CretoSettings[] heirs)
+    private static IEnumerable<Rule> Disabled(string[] above, CretoSettings own, CretoSettings[] affected)
     {
-        if (heirs.All(heir => heir.Session.FailureRate is null))
+        if (affected.All(each => each.Session.FailureRate is null))
             yield return new([.. above, Session], Session, "failure-rate");
         foreach (var (name, isOn) in OfCircuits)
         {
-            if (!heirs.Any(heir => heir.Peers.Values.Append(heir.Default).Any(isOn)))
+            if (!affected.Any(each => each.Peers.Values.Append(each.Default).Any(isOn)))
                 yield return new([.. above, CretoKeys.Circuits], CretoKeys.Circuits, name);
             foreach (var peer in own.SortedPeers)
             {
-                if (!heirs.Any(heir => heir.Peers.TryGetValue(peer, out var settings) && isOn(settings)))
+                if (!affected.Any(each => each.Peers.TryGetValue(peer, out var settings) && isOn(settings)))
                     yield return new(
                         [.. above, CretoKeys.Circuits, CretoKeys.Peers, peer.Value], CretoKeys.Circuits, name);
             }
