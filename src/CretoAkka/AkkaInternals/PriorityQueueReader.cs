@@ -13,44 +13,64 @@ internal sealed class PriorityQueueReader
     private readonly object _queueLock;
     private readonly Stack<Envelope> _unstashed;
     private readonly ICollection _heap;
-    private readonly Type _entry;
-    private readonly PropertyInfo? _envelopeOfEntry; // Null if the entries are the envelopes themselves.
+    private readonly Action<Envelope[]> _copyHeap;
 
-    private PriorityQueueReader(
-        object queueLock, Stack<Envelope> unstashed, ICollection heap, Type entry, PropertyInfo? envelopeOfEntry) =>
-        (_queueLock, _unstashed, _heap, _entry, _envelopeOfEntry) =
-        (queueLock, unstashed, heap, entry, envelopeOfEntry);
+    private PriorityQueueReader(object queueLock, Stack<Envelope> unstashed, ICollection heap, Action<Envelope[]> copy) =>
+        (_queueLock, _unstashed, _heap, _copyHeap) = (queueLock, unstashed, heap, copy);
+
+    private delegate Envelope EnvelopeOf<TEntry>(ref TEntry entry);
+
+    /// <summary>The number of waiting messages, which may be slightly out of date.</summary>
+    public int Count => _heap.Count + _unstashed.Count;
 
     /// <summary>Returns null for any other queue, and if Akka has changed the private members of these two.</summary>
-    public static PriorityQueueReader? Of(IMessageQueue queue)
-    {
-        if (queue is not (UnboundedPriorityMessageQueue or UnboundedStablePriorityMessageQueue)
-            || Field(queue, "_lock") is not { } queueLock
-            || Field(queue, "_prependBuffer") is not Stack<Envelope> unstashed
-            || Field(Field(queue, "_prioQueue"), "_data") is not ICollection heap
-            || heap.GetType().GenericTypeArguments is not [var entry])
-            return null;
-        var envelope = entry.GetProperty(nameof(Envelope), Any);
-        return entry == typeof(Envelope) || envelope?.PropertyType == typeof(Envelope)
-            ? new(queueLock, unstashed, heap, entry, envelope)
+    public static PriorityQueueReader? Of(IMessageQueue queue) =>
+        queue is UnboundedPriorityMessageQueue or UnboundedStablePriorityMessageQueue
+        && Field(queue, "_lock") is { } queueLock
+        && Field(queue, "_prependBuffer") is Stack<Envelope> unstashed
+        && Field(Field(queue, "_prioQueue"), "_data") is ICollection heap
+        && CopierOf(heap) is { } copy
+            ? new(queueLock, unstashed, heap, copy)
             : null;
-    }
 
-    /// <summary>Returns the waiting messages in any order. The mailbox is locked only while they are copied.</summary>
-    public IEnumerable<object> Messages()
+    /// <summary>Returns the waiting messages in any order. The mailbox is locked while they are copied.</summary>
+    public Envelope[] Envelopes()
     {
-        Envelope[] unstashed;
-        Array entries;
         lock (_queueLock)
         {
-            unstashed = [.. _unstashed];
-            entries = Array.CreateInstance(_entry, _heap.Count);
-            _heap.CopyTo(entries, 0);
+            var envelopes = new Envelope[Count];
+            _copyHeap(envelopes);
+            _unstashed.CopyTo(envelopes, _heap.Count);
+            return envelopes;
         }
-        return entries.Cast<object>()
-            .Select(entry => (Envelope)(_envelopeOfEntry?.GetValue(entry) ?? entry))
-            .Concat(unstashed)
-            .Select(envelope => envelope.Message);
+    }
+
+    // The stable mailbox wraps each envelope in a private struct.
+    private static Action<Envelope[]>? CopierOf(ICollection heap)
+    {
+        if (heap is List<Envelope> plain)
+            return plain.CopyTo;
+        if (heap.GetType().GenericTypeArguments is not [{ IsValueType: true } entry]
+            || heap.GetType() != typeof(List<>).MakeGenericType(entry)
+            || entry.GetProperty(nameof(Envelope), Any)?.GetMethod is not { } getter
+            || getter.ReturnType != typeof(Envelope))
+            return null;
+        Func<List<int>, MethodInfo, Action<Envelope[]>> generic = CopierOfEntries;
+        return (Action<Envelope[]>?)generic.Method.GetGenericMethodDefinition().MakeGenericMethod(entry)
+            .Invoke(null, [heap, getter]);
+    }
+
+    private static Action<Envelope[]> CopierOfEntries<TEntry>(List<TEntry> heap, MethodInfo getter)
+    {
+        var envelopeOf = getter.CreateDelegate<EnvelopeOf<TEntry>>();
+        return envelopes =>
+        {
+            for (var i = 0; i < heap.Count; i++)
+            {
+                var entry = heap[i];
+                envelopes[i] = envelopeOf(ref entry);
+            }
+        };
     }
 
     private static object? Field(object? owner, string name)

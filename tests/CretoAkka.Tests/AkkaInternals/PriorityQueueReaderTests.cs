@@ -22,7 +22,8 @@ public sealed class PriorityQueueReaderTests
         queue.TryDequeue(out _);
         ((IDequeBasedMessageQueueSemantics)queue).EnqueueFirst(new(4, ActorRefs.Nobody));
 
-        Assert.Equal([2, 3, 4], reader.Messages().Cast<int>().Order());
+        Assert.Equal([2, 3, 4], reader.Envelopes().Select(envelope => (int)envelope.Message).Order());
+        Assert.Equal(3, reader.Count);
         Assert.True(queue.TryDequeue(out var next) && next.Message is 4);
     }
 

@@ -1,10 +1,9 @@
-using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Dispatch;
 using Akka.Dispatch.MessageQueues;
-using CretoAkka.AkkaInternals;
 using CretoAkka.Configuration;
+using CretoAkka.Core.Queues;
 
 namespace CretoAkka.Tests.Sessions;
 
@@ -183,25 +182,56 @@ public sealed class MailboxLimitTests : IDisposable
     }
 
     [Fact]
-    public void A_block_that_has_left_a_priority_mailbox_is_not_kept_alive()
+    public void A_peer_goes_on_when_its_own_messages_have_left_a_priority_mailbox_that_stays_full()
     {
-        Start(MailboxOf(typeof(LargeFirstMailbox)), helper: _ => null, cost: 10);
-        for (var i = 0; i < 1000; i++)
+        Start(MailboxOf(typeof(LargeFirstMailbox)), helper: _ => null);
+        for (var i = 0; i < 10_000; i++)
             _worker.Tell(Vote());
 
-        A.Circuits.Send("t", Job(0));
-        _network.Pass(Ms(5));
-        var block = WaitingBlock();
-        _network.Pass(Seconds(1));
-        GC.Collect();
+        Send(A.Circuits.GetActor("t"));
+        _network.PassUntil(() => Blocks.Count() == Jobs, Seconds(15));
 
-        Assert.Equal([0], Blocks);
-        Assert.False(block.IsAlive);
+        Assert.Contains(T.Warnings, line => line.Contains("a must keep", StringComparison.Ordinal));
     }
 
-    [MethodImpl(MethodImplOptions.NoInlining)] // The test's own frame must hold no reference to the block.
-    private WeakReference WaitingBlock() => new(PriorityQueueReader.Of(LiveActor.Of(_worker)!.Queue)!.Messages()
-        .Single(message => message is byte[] { Length: > 4 }));
+    [Fact]
+    public void A_message_that_is_the_same_object_for_all_peers_counts_only_for_its_sender()
+    {
+        Start(MailboxOf(typeof(LargeFirstMailbox)), helper: _ => null);
+        var other = _network.Start("b").Circuits;
+        other.AddPeer("t", VirtualNode.AddressOf("t"));
+        for (var i = 0; i < 1000; i++)
+            _worker.Tell(Vote());
+        var sent = 0;
+
+        _network.Pass(Seconds(4), () =>
+        {
+            A.Circuits.Send("t", Job(sent++));
+            if (sent % 100 == 1)
+                A.Circuits.Send("t", "");
+            for (var i = 0; i < 50; i++)
+                other.Send("t", "");
+        });
+
+        Assert.Contains(T.Warnings, line => line.Contains("b must keep", StringComparison.Ordinal));
+        Assert.DoesNotContain(T.Warnings, line => line.Contains("a must keep", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("akka.actor.serialize-messages = on")]
+    [InlineData("creto.session.ack = processed")]
+    public void In_a_priority_mailbox_the_limit_holds_for_messages_that_are_copied_or_wrapped(string hocon)
+    {
+        Start($"{MailboxOf(typeof(LargeFirstMailbox))}\n{hocon}", helper: _ => null, cost: 1000);
+        _worker.Tell(Vote());
+        A.Circuits.DeclareTraits<string>(_ => new() { Class = MessageClass.Bulk }); // Needs no confirmation.
+
+        for (var i = 0; i < Jobs; i++)
+            A.Circuits.Send("t", new string('x', 10_000));
+        _network.Pass(Seconds(0.9), Measure);
+
+        Assert.InRange(_mostWaiting, 90, 110);
+    }
 
     private static string MailboxOf(Type type) => $"""
         own.mailbox-type = "{type.AssemblyQualifiedName}"

@@ -27,12 +27,12 @@ internal sealed class MailboxLimit(ICircuitView view, NodeContext node)
     private bool IsFull => _backlogs.Sum(pair => pair.Value.Bytes) >= (IsReached ? _limit - (_limit / 16) : _limit);
 
     /// <summary>Counts a message of the peer that an actor was told.</summary>
-    public void Add(IActorRef actor, object message, int bytes)
+    public void Add(IActorRef actor, Envelope envelope, int bytes)
     {
         if (!_backlogs.TryGetValue(actor, out var backlog))
             _backlogs[actor] = backlog = PeerBacklog.Of(view.Peer.Id, actor);
         bytes += FallbackSettings.MessageOverhead;
-        backlog.Add(message, bytes);
+        backlog.Add(envelope, bytes);
         _unreadBytes += bytes;
         if (_unreadBytes >= Math.Min(MaxUnreadBytes, _limit / 64)) // Reading at every message would slow a stream down.
             ReadMailboxes();

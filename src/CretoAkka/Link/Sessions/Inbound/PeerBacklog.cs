@@ -14,22 +14,21 @@ internal abstract class PeerBacklog
     public static PeerBacklog Of(PeerId peer, IActorRef actor)
     {
         var live = LiveActor.Of(actor);
-        return live is not null && PriorityQueueReader.Of(live.Queue) is { } reader
-            ? new Counted(actor, reader)
+        return live is { GetsCopies: false } && PriorityQueueReader.Of(live.Queue) is { } reader
+            ? new Counted(reader)
             : new Estimated(peer, actor, live is { MayReorder: true });
     }
 
     /// <summary>Adds a message that the actor was told.</summary>
-    public abstract void Add(object message, int bytes);
+    public abstract void Add(Envelope envelope, int bytes);
 
-    /// <summary>Reads the counters of the mailbox, which is cheap.</summary>
+    /// <summary>Catches up with the mailbox, at a small cost for each added message.</summary>
     public abstract void Update(TimeSpan now);
 
     /// <summary>Looks at each waiting message if the counters do not suffice, and returns their number.</summary>
     public virtual int Recount() => 0;
 
-    // If a queue of the user's own may reorder, only what must still be waiting counts, or a peer would pay for the
-    // backlog of others.
+    // If the mailbox may reorder, only what must still be waiting counts, or a peer would pay for others' backlog.
     private sealed class Estimated(PeerId peer, IActorRef actor, bool mayReorder) : PeerBacklog
     {
         private readonly MailboxShare _share = new(isServedFirst: mayReorder);
@@ -37,7 +36,7 @@ internal abstract class PeerBacklog
 
         public override long Bytes => _share.Bytes;
 
-        public override void Add(object message, int bytes) => _added = (_added.Messages + 1, _added.Bytes + bytes);
+        public override void Add(Envelope envelope, int bytes) => _added = (_added.Messages + 1, _added.Bytes + bytes);
 
         public override void Update(TimeSpan now)
         {
@@ -47,36 +46,45 @@ internal abstract class PeerBacklog
     }
 
     // The counters of a priority mailbox do not show whose messages have left, so the messages themselves are
-    // recognized. The table holds them weakly, or it would keep those alive that the actor has finished with.
-    private sealed class Counted(IActorRef actor, PriorityQueueReader mailbox) : PeerBacklog
+    // recognized.
+    private sealed class Counted(PriorityQueueReader mailbox) : PeerBacklog
     {
-        private readonly ConditionalWeakTable<object, StrongBox<int>> _sizes = [];
+        private Dictionary<Fingerprint, int> _sizes = [];
         private long _bytes;
 
         public override long Bytes => _bytes;
 
-        public override void Add(object message, int bytes)
+        public override void Add(Envelope envelope, int bytes)
         {
-            _sizes.TryAdd(message, new(bytes));
+            _sizes[Fingerprint.Of(envelope)] = bytes;
             _bytes += bytes;
         }
 
+        // Forget the messages that have left, as soon as they are the majority.
         public override void Update(TimeSpan now)
         {
-            if (LiveActor.Of(actor) is not { Queue.HasMessages: true })
-                _bytes = 0;
+            if (_sizes.Count > 2L * mailbox.Count)
+                Recount();
         }
 
         public override int Recount()
         {
-            var waiting = 0;
-            _bytes = 0;
-            foreach (var message in mailbox.Messages())
+            var (known, envelopes) = (_sizes, mailbox.Envelopes());
+            (_sizes, _bytes) = (new(Math.Min(known.Count, envelopes.Length)), 0);
+            foreach (var envelope in envelopes)
             {
-                _bytes += _sizes.TryGetValue(message, out var size) ? size.Value : 0;
-                waiting++;
+                if (known.TryGetValue(Fingerprint.Of(envelope), out var bytes))
+                    Add(envelope, bytes);
             }
-            return waiting;
+            return envelopes.Length;
         }
+    }
+
+    // A reference would keep a handled message alive, and millions of weak ones would stall the garbage collector. The
+    // sender is needed because all peers may share one object, such as the empty string.
+    private readonly record struct Fingerprint(int Message, int Sender)
+    {
+        public static Fingerprint Of(Envelope envelope) =>
+            new(RuntimeHelpers.GetHashCode(envelope.Message), RuntimeHelpers.GetHashCode(envelope.Sender));
     }
 }

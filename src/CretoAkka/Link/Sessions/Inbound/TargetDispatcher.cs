@@ -78,7 +78,7 @@ internal sealed class TargetDispatcher(
         message = AskFailures.Translate(message, target, view.Peer.Id);
         var told = delivery is { } number ? new CircuitProtocol.Delivery(view.Peer.Id, message, number) : message;
         Tell(target, told, sender);
-        Limit.Add(target, told, payload.Bytes);
+        Limit.Add(target, new(told, sender), payload.Bytes);
         return Dispatched.ToTarget;
     }
 
@@ -133,7 +133,7 @@ internal sealed class TargetDispatcher(
             return Dispatched.NoActor;
         message = AskFailures.Translate(message, recipient, view.Peer.Id);
         Tell(recipient, message, sender);
-        Limit.Add(recipient, message, bytes);
+        Limit.Add(recipient, new(message, sender), bytes);
         return Dispatched.Elsewhere;
     }
 
