@@ -73,6 +73,18 @@ public class ElectionTests
     }
 
     [Fact]
+    public void A_follower_that_ignores_its_leader_hears_the_leader_of_a_later_term()
+    {
+        using var raft = new VirtualRaft(new(Seed: 1));
+        var follower = raft.Followers[0];
+
+        raft.AnswerOf(follower, new StandAfter(Seconds(1), raft.Term, IgnoresLeader: true));
+
+        Assert.Null(raft.AnswerOf(follower, new Append(raft.Term, 0, 0, [], 0)));
+        Assert.IsType<AppendReply>(raft.AnswerOf(follower, new Append(raft.Term + 1, 0, 0, [], 0)));
+    }
+
+    [Fact]
     public void A_reset_connection_causes_no_election() =>
         Assert.Empty(SeedsWithElection(raft => raft.Reset(raft.Leader, raft.AnyBut(raft.Leader))));
 

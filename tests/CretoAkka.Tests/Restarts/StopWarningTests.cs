@@ -38,7 +38,9 @@ public sealed class StopWarningTests
     [Fact]
     public async Task A_logger_with_a_backlog_gets_the_warning_about_the_last_message_of_the_last_actor()
     {
-        var (system, circuits) = Start();
+        var (system, circuits) = Start($"""
+            akka.loggers = ["{typeof(QuickLogger).AssemblyQualifiedName}", "{typeof(Logger).AssemblyQualifiedName}"]
+            """);
         using var ended = new ManualResetEventSlim();
         await StartActorAsync(system, () =>
         {
@@ -116,6 +118,15 @@ public sealed class StopWarningTests
             Receive<InitializeLogger>(_ => Sender.Tell(new LoggerInitialized()));
             ReceiveAsync<Warning>(line => $"{line.Message}" == Hang, _ => new TaskCompletionSource().Task);
             Receive<LogEvent>(line => Logs.GetOrCreateValue(Context.System).Enqueue($"{line} {line.Message}"));
+        }
+    }
+
+    public sealed class QuickLogger : ReceiveActor, IRequiresMessageQueue<ILoggerMessageQueueSemantics>
+    {
+        public QuickLogger()
+        {
+            Receive<InitializeLogger>(_ => Sender.Tell(new LoggerInitialized()));
+            Receive<LogEvent>(_ => { });
         }
     }
 
