@@ -181,6 +181,27 @@ public sealed class MailboxLimitTests : IDisposable
         Assert.DoesNotContain(T.Warnings, line => line.Contains("must keep", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("/user/replica")]
+    [InlineData("/user/worker")]
+    public void In_a_priority_mailbox_the_limit_stops_small_messages_that_wait_behind_blocks(string path)
+    {
+        Start(MailboxOf(typeof(LargeFirstMailbox)), helper: _ => null, isTarget: path == "/user/replica", cost: 1);
+        var (worker, sent) = (A.Circuits.GetActor("t", path), 0);
+
+        _network.Pass(Seconds(10), () =>
+        {
+            for (var i = 0; i < 10; i++)
+            {
+                _worker.Tell(Job(sent++));
+                worker.Tell(Vote());
+            }
+            Measure();
+        });
+
+        Assert.InRange(_mostWaiting * (FallbackSettings.MessageOverhead + Vote().Length), 800_000, 1_200_000);
+    }
+
     [Fact]
     public void A_peer_goes_on_when_its_own_messages_have_left_a_priority_mailbox_that_stays_full()
     {
@@ -236,6 +257,7 @@ public sealed class MailboxLimitTests : IDisposable
     private static string MailboxOf(Type type) => $"""
         own.mailbox-type = "{type.AssemblyQualifiedName}"
         akka.actor.deployment."/replica".mailbox = own
+        akka.actor.deployment."/worker".mailbox = own
         """;
 
     private static byte[] Vote() => BitConverter.GetBytes(-1);

@@ -24,13 +24,15 @@ internal sealed class MailboxLimit(ICircuitView view, NodeContext node)
     public bool IsReached { get; private set; }
 
     // The peer sends a whole window before it learns of the limit, so it goes on only when there is some room.
-    private bool IsFull => _backlogs.Sum(pair => pair.Value.Bytes) >= (IsReached ? _limit - (_limit / 16) : _limit);
+    private long ResumeBelow => _limit - (_limit / 16);
+
+    private long Total => _backlogs.Sum(pair => pair.Value.Bytes);
 
     /// <summary>Counts a message of the peer that an actor was told.</summary>
     public void Add(IActorRef actor, Envelope envelope, int bytes)
     {
         if (!_backlogs.TryGetValue(actor, out var backlog))
-            _backlogs[actor] = backlog = PeerBacklog.Of(view.Peer.Id, actor);
+            _backlogs[actor] = backlog = PeerBacklog.Of(view.Peer.Id, actor, node);
         bytes += FallbackSettings.MessageOverhead;
         backlog.Add(envelope, bytes);
         _unreadBytes += bytes;
@@ -55,9 +57,11 @@ internal sealed class MailboxLimit(ICircuitView view, NodeContext node)
             if (backlog.Bytes == 0)
                 _backlogs.Remove(actor);
         }
-        if (IsFull && (!IsReached || now >= _nextRecount))
+        if (!IsReached && Total < _limit)
+            return;
+        if (!IsReached || now >= _nextRecount)
             _nextRecount = now + (RecountPause * _backlogs.Values.Sum(backlog => backlog.Recount()));
-        IsReached = IsFull;
+        IsReached = Total >= ResumeBelow;
         if (!IsReached)
             return;
         view.Peer.FloodedAt = now;

@@ -8,21 +8,24 @@ namespace CretoAkka.Sessions.Inbound;
 /// <summary>The bytes of one peer's messages that wait in the mailbox of one actor. Not thread-safe.</summary>
 internal abstract class PeerBacklog
 {
+    // With this many, the count of small messages at the limit is typically off by 3 %.
+    private const int UnitsInLimit = 1024;
+
     /// <summary>The waiting bytes. They may include messages that have left, until <see cref="Recount"/>.</summary>
     public abstract long Bytes { get; }
 
-    public static PeerBacklog Of(PeerId peer, IActorRef actor)
+    public static PeerBacklog Of(PeerId peer, IActorRef actor, NodeContext node)
     {
         var live = LiveActor.Of(actor);
         return live is { GetsCopies: false } && PriorityQueueReader.Of(live.Queue) is { } reader
-            ? new Counted(reader)
+            ? new Counted(reader, node.Settings.Fallback.HeapBytes / UnitsInLimit, new((int)node.NextNonce()))
             : new Estimated(peer, actor, live is { MayReorder: true });
     }
 
     /// <summary>Adds a message that the actor was told.</summary>
     public abstract void Add(Envelope envelope, int bytes);
 
-    /// <summary>Catches up with the mailbox, at a small cost for each added message.</summary>
+    /// <summary>Reads the counters of the mailbox, which is cheap.</summary>
     public abstract void Update(TimeSpan now);
 
     /// <summary>Looks at each waiting message if the counters do not suffice, and returns their number.</summary>
@@ -46,8 +49,9 @@ internal abstract class PeerBacklog
     }
 
     // The counters of a priority mailbox do not show whose messages have left, so the messages themselves are
-    // recognized.
-    private sealed class Counted(PriorityQueueReader mailbox) : PeerBacklog
+    // recognized. To bound the memory for that, a message smaller than a unit is recorded only with the probability of
+    // its share of a unit, and then counts as a whole unit. The choice is random, so that no peer can evade it.
+    private sealed class Counted(PriorityQueueReader mailbox, long unit, Random random) : PeerBacklog
     {
         private Dictionary<Fingerprint, int> _sizes = [];
         private long _bytes;
@@ -56,32 +60,28 @@ internal abstract class PeerBacklog
 
         public override void Add(Envelope envelope, int bytes)
         {
-            _sizes[Fingerprint.Of(envelope)] = bytes;
+            if (random.NextDouble() * unit < bytes)
+                _sizes[Fingerprint.Of(envelope)] = bytes;
             _bytes += bytes;
         }
 
-        // Forget the messages that have left, as soon as they are the majority.
-        public override void Update(TimeSpan now)
-        {
-            if (_sizes.Count > 2L * mailbox.Count)
-                Recount();
-        }
+        public override void Update(TimeSpan now) => _bytes = mailbox.Count == 0 ? 0 : _bytes;
 
         public override int Recount()
         {
-            var (known, envelopes) = (_sizes, mailbox.Envelopes());
-            (_sizes, _bytes) = (new(Math.Min(known.Count, envelopes.Length)), 0);
-            foreach (var envelope in envelopes)
-            {
-                if (known.TryGetValue(Fingerprint.Of(envelope), out var bytes))
-                    Add(envelope, bytes);
-            }
+            var envelopes = mailbox.Envelopes();
+            var found = envelopes.Select(Fingerprint.Of).Where(_sizes.ContainsKey).CountBy(print => print).ToList();
+            _sizes = found.ToDictionary(print => print.Key, print => _sizes[print.Key]);
+            _bytes = found.Sum(print => BytesOf(_sizes[print.Key], times: print.Value));
             return envelopes.Length;
         }
+
+        // An object that waits several times is found each time, so it stands for no other messages.
+        private long BytesOf(long size, int times) => times == 1 ? Math.Max(size, unit) : times * size;
     }
 
-    // A reference would keep a handled message alive, and millions of weak ones would stall the garbage collector. The
-    // sender is needed because all peers may share one object, such as the empty string.
+    // A reference would keep a handled message alive. The sender is needed because all peers may share one object, such
+    // as the empty string.
     private readonly record struct Fingerprint(int Message, int Sender)
     {
         public static Fingerprint Of(Envelope envelope) =>
