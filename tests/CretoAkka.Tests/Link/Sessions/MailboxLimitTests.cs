@@ -203,6 +203,25 @@ public sealed class MailboxLimitTests : IDisposable
     }
 
     [Fact]
+    public void In_a_priority_mailbox_the_limit_stops_a_shared_object_that_many_actors_send_twice()
+    {
+        Start(MailboxOf(typeof(LargeFirstMailbox)), helper: _ => null, cost: 5000);
+        _worker.Tell(Vote());
+
+        _network.Pass(Seconds(2), () =>
+        {
+            for (var i = 0; i < 40; i++)
+            {
+                var sender = new RecordingRef(A.System);
+                A.Circuits.GetActor("t").Tell("", sender);
+                A.Circuits.GetActor("t").Tell("", sender);
+            }
+        });
+
+        Assert.InRange(Waiting(_worker) * FallbackSettings.MessageOverhead, 700_000, 1_200_000);
+    }
+
+    [Fact]
     public void A_peer_goes_on_when_its_own_messages_have_left_a_priority_mailbox_that_stays_full()
     {
         Start(MailboxOf(typeof(LargeFirstMailbox)), helper: _ => null);

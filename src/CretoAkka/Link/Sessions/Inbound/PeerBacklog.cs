@@ -76,8 +76,9 @@ internal abstract class PeerBacklog
             return envelopes.Length;
         }
 
-        // An object that waits several times is found each time, so it stands for no other messages.
-        private long BytesOf(long size, int times) => times == 1 ? Math.Max(size, unit) : times * size;
+        // A recorded message also stands for those that were not, so divide by its chance of being recorded.
+        private long BytesOf(long size, int times) =>
+            (long)(times * size / (1 - Math.Pow(1 - Math.Min(1, (double)size / unit), times)));
     }
 
     // A reference would keep a handled message alive. The sender is needed because all peers may share one object, such
