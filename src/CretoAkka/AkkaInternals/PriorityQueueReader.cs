@@ -15,7 +15,8 @@ internal sealed class PriorityQueueReader
     private readonly ICollection _heap;
     private readonly Action<Envelope[]> _copyHeap;
 
-    private PriorityQueueReader(object queueLock, Stack<Envelope> unstashed, ICollection heap, Action<Envelope[]> copy) =>
+    private PriorityQueueReader(
+        object queueLock, Stack<Envelope> unstashed, ICollection heap, Action<Envelope[]> copy) =>
         (_queueLock, _unstashed, _heap, _copyHeap) = (queueLock, unstashed, heap, copy);
 
     private delegate Envelope EnvelopeOf<TEntry>(ref TEntry entry);

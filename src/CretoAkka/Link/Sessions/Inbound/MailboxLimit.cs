@@ -12,7 +12,7 @@ internal sealed class MailboxLimit(ICircuitView view, NodeContext node)
 {
     private const long MaxUnreadBytes = 1024 * 1024;
 
-    // While the peer is held back, each message that a recount has looked at delays the next recount by this much.
+    // While the peer is held back, the pause between two recounts is this long for each message in the mailbox.
     private static readonly TimeSpan RecountPause = TimeSpan.FromMicroseconds(2);
 
     private readonly long _limit = node.Settings.Fallback.HeapBytes;

@@ -8,7 +8,7 @@ namespace CretoAkka.Sessions.Inbound;
 /// <summary>The bytes of one peer's messages that wait in the mailbox of one actor. Not thread-safe.</summary>
 internal abstract class PeerBacklog
 {
-    // With this many, the count of small messages at the limit is typically off by 3 %.
+    // With this many samples, the estimate for small messages at the limit is typically off by 3 %.
     private const int UnitsInLimit = 1024;
 
     /// <summary>The waiting bytes. They may include messages that have left, until <see cref="Recount"/>.</summary>
@@ -48,9 +48,9 @@ internal abstract class PeerBacklog
         }
     }
 
-    // The counters of a priority mailbox do not show whose messages have left, so the messages themselves are
-    // recognized. To bound the memory for that, a message smaller than a unit is recorded only with the probability of
-    // its share of a unit, and then counts as a whole unit. The choice is random, so that no peer can evade it.
+    // The counters of a priority mailbox do not show whose messages have left, so this class looks for the messages
+    // themselves. To save memory, it records only a sample of those that are smaller than a unit, on average one for
+    // each unit of bytes. The sample is random, so that no peer can evade it.
     private sealed class Counted(PriorityQueueReader mailbox, long unit, Random random) : PeerBacklog
     {
         private Dictionary<Fingerprint, int> _sizes = [];
