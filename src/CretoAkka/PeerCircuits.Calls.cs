@@ -3,6 +3,7 @@ using Akka.Actor;
 using CretoAkka.AkkaInternals;
 using CretoAkka.Calls;
 using CretoAkka.Gates;
+using CretoAkka.Gates.Calls;
 using CretoAkka.Latency;
 
 namespace CretoAkka;
@@ -302,8 +303,8 @@ public sealed partial class PeerCircuits
     {
         ArgumentNullException.ThrowIfNull(kind);
         var gate = GateForQuery(peer);
-        var isShared = kind.Length == 0 || gate.Kinds.All.Length == CallKinds.Max;
-        return gate.StatsOf(gate.Kinds.Find(kind) ?? (isShared ? gate.Latency : new(gate.Peer.Settings)));
+        var isShared = kind.Length == 0 || gate.Calls.Kinds.All.Length == CallKinds.Max;
+        return gate.StatsOf(gate.Calls.Kinds.Find(kind) ?? (isShared ? gate.Latency : new(gate.Peer.Settings)));
     }
 
     /// <summary>

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
+using CretoAkka.Gates.Calls;
 using CretoAkka.Latency;
 using CretoAkka.Peers;
 using CretoAkka.Sessions;

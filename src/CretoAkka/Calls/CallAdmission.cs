@@ -3,6 +3,7 @@ using Akka.Event;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Diagnostics;
 using CretoAkka.Gates;
+using CretoAkka.Gates.Calls;
 
 namespace CretoAkka.Calls;
 
@@ -117,9 +118,9 @@ internal sealed class CallAdmission(NodeClock clock, SlotTable slots, ILoggingAd
     {
         if (gate.Peer.Settings.AdaptiveTimeout is null)
             return gate.Latency;
-        if (gate.Kinds.Find(kind) is { } known)
+        if (gate.Calls.Kinds.Find(kind) is { } known)
             return known;
-        if (gate.Kinds.TryAdd(kind, gate.Peer.Settings) is { } added)
+        if (gate.Calls.Kinds.TryAdd(kind, gate.Peer.Settings) is { } added)
         {
             gate.Latency.Reader?.OnNewSamples(); // Makes the peer's sample reader pick up the new kind.
             return added;

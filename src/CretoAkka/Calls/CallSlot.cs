@@ -4,6 +4,7 @@ using System.Threading.Tasks.Sources;
 using Akka.Event;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
+using CretoAkka.Gates.Calls;
 
 namespace CretoAkka.Calls;
 
@@ -406,7 +407,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
 
     private void RecordGivingUp(TimeSpan now)
     {
-        if (!IsLate(now) && _options is not { IsEndless: true } && Gate.Cancelled.Record(now - StartedAt, now))
+        if (!IsLate(now) && _options is not { IsEndless: true } && Gate.Calls.Cancelled.Record(now - StartedAt, now))
             Table.Log.Warning(
                 "Callers keep giving up on {Peer} before it answers, last after {Waited}. Such calls do not count, so "
                 + "the circuit stays closed if the peer hangs. If that time is your timeout, set "

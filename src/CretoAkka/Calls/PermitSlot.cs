@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
+using CretoAkka.Gates.Calls;
 using CretoAkka.Metrics;
 
 namespace CretoAkka.Calls;
@@ -220,7 +221,7 @@ internal abstract class PermitSlot(SlotTable table)
         if (outcome != Outcome.Neutral && _admission.HasPermit)
             Measure(samples, outcome, cause, now);
         else if (outcome == Outcome.Success)
-            OnAnswer(now);
+            Gate.Calls.OnAnswer(now);
         var isSlow = outcome == Outcome.Success && _timing != CallTiming.Untimed && Gate.IsSlow(now - _startedAt);
         return outcome == Outcome.Success && !isSlow && _admission.Counter is { } counter
             ? Gate.CountSuccess(counter, _stripe)
@@ -253,7 +254,7 @@ internal abstract class PermitSlot(SlotTable table)
             (_seen, _seenSince) = (word, now);
             Volatile.Write(ref _deadline, NodeClock.SaturatingAdd(now, _timeout).Ticks);
         }
-        if (_pause == PauseEffect.Extended && !IsProbeOrCheck && (isDebugging || Gate.CallExcuse.TryExcuse(now)))
+        if (_pause == PauseEffect.Extended && !IsProbeOrCheck && (isDebugging || Gate.Calls.Excuse.TryExcuse(now)))
         {
             _pause = PauseEffect.Excused;
             Record(Outcome.Neutral, default, isSlow: false);
@@ -320,20 +321,12 @@ internal abstract class PermitSlot(SlotTable table)
     {
         var isSuccess = outcome == Outcome.Success;
         if (isSuccess && !IsCheck)
-            OnAnswer(now);
+            Gate.Calls.OnAnswer(now);
         if (_pause == PauseEffect.Excused)
             return CompletionReply.Stale;
         if (IsProbeOrCheck)
             return Record(isSuccess ? outcome : Outcome.Neutral, default, isSlow: false);
         return isSuccess ? Record(Outcome.Neutral, default, isSlow: false) : null;
-    }
-
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private void OnAnswer(TimeSpan now)
-    {
-        Gate.Latency.Answered(now);
-        Gate.CallExcuse.OnAnswer();
-        Gate.Cancelled.OnAnswer();
     }
 
     // If this method were inlined, its caller would have to zero the report's stack space even on the fast path.
@@ -356,7 +349,7 @@ internal abstract class PermitSlot(SlotTable table)
     {
         var isAnswer = outcome == Outcome.Success || (cause == FailureCause.Result && _pause == PauseEffect.None);
         if (isAnswer)
-            OnAnswer(now);
+            Gate.Calls.OnAnswer(now);
         if (!isAnswer || now.Ticks - _startedAt.Ticks >= _adaptive.Ticks || samples.Calls.WantsAnswer)
             AdjustTimeouts(samples, isAnswer, now);
         if (_timing == CallTiming.Untimed)

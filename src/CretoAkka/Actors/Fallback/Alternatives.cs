@@ -123,7 +123,7 @@ internal static class PeerHealth
     // there are no such calls.
     private static TimeSpan? LatencyOf(CircuitGate gate)
     {
-        LatencyRecorder[] kinds = [gate.Latency, .. gate.Kinds.All];
+        LatencyRecorder[] kinds = [gate.Latency, .. gate.Calls.Kinds.All];
         return kinds.Where(kind => kind.Calls.Answers > 0).Min(kind => kind.Typical) ?? gate.Latency.Typical;
     }
 

@@ -4,6 +4,7 @@ using CretoAkka.Calls;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Quorums;
+using CretoAkka.Gates.Calls;
 using CretoAkka.Metrics;
 using CretoAkka.Quorums;
 
@@ -71,6 +72,7 @@ internal sealed class CircuitGate : ICircuitView
         _circuit = Circuit.Create(_policy, Seed(peer), clock.Now);
         _published = new(_circuit);
         Latency = new LatencyRecorder(settings);
+        Calls = new(Latency);
     }
 
     /// <summary>The peer that this gate decides about.</summary>
@@ -82,14 +84,8 @@ internal sealed class CircuitGate : ICircuitView
     /// <inheritdoc/>
     public TimeSpan P99 => Latency.Stats.P99;
 
-    /// <summary>The latencies and the adaptive timeout of each kind of call.</summary>
-    public CallKinds Kinds { get; } = new();
-
-    /// <summary>Excuses calls after a pause. The session has its own: a peer may answer it and hang on calls.</summary>
-    public PauseExcuse CallExcuse { get; } = new();
-
-    /// <summary>The calls that their callers have given up since the peer last answered a call.</summary>
-    public CancelledCalls Cancelled { get; } = new();
+    /// <inheritdoc cref="PeerCalls"/>
+    public PeerCalls Calls { get; }
 
     /// <inheritdoc cref="IsolationLease.IsPresumedAbsent"/>
     public bool IsPresumedAbsent => _lease.IsPresumedAbsent;
@@ -839,7 +835,7 @@ internal sealed class CircuitGate : ICircuitView
         if (after is { State: CircuitState.Open, Mode: CircuitMode.Automatic } && before.State != CircuitState.Open)
             Peer.Liveness.OnTripped(now);
         if (after is { State: CircuitState.Closed, IsSuspected: false } && before.State != CircuitState.Closed)
-            BeginRecoveryLocked();
+            Calls.BeginRecovery();
 
         _published = new(after);
         if (after is { State: CircuitState.Closed, Mode: CircuitMode.Automatic } && _lease.IsProvenFaulty)
@@ -848,13 +844,6 @@ internal sealed class CircuitGate : ICircuitView
             _counters.Increment(before.State, after.State);
         if (before.State != after.State || before.Mode != after.Mode)
             TellLocked(TransitionFromLocked(before.State, after, now) with { Error = error.Read() });
-    }
-
-    private void BeginRecoveryLocked()
-    {
-        Latency.Calls.BeginRecovery();
-        foreach (var kind in Kinds.All)
-            kind.Calls.BeginRecovery();
     }
 
     private CircuitTransition TransitionFromLocked(CircuitState before, Circuit after, TimeSpan now) => new(

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Latency;
 using CretoAkka.Diagnostics;
+using CretoAkka.Gates.Calls;
 using CretoAkka.Latency;
 using CretoAkka.Metrics;
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using CretoAkka.Configuration;
 using CretoAkka.Core;
+using CretoAkka.Gates.Calls;
 using CretoAkka.Wire;
 
 namespace CretoAkka.Gates;

@@ -31,8 +31,8 @@ internal sealed class PeerTimeouts
     public void Track(CircuitGate gate)
     {
         LatencyRecorder[] recorders = gate.Latency.Session is { } session
-            ? [session, gate.Latency, .. gate.Kinds.All]
-            : [gate.Latency, .. gate.Kinds.All];
+            ? [session, gate.Latency, .. gate.Calls.Kinds.All]
+            : [gate.Latency, .. gate.Calls.Kinds.All];
         var settings = gate.Peer.Settings;
         if (settings.AdaptiveTimeout is { } policy)
         {
@@ -109,7 +109,7 @@ internal sealed class PeerTimeouts
         : _peers.Values.SelectMany(kinds => kinds).Where(p => p.Recorder.Kind == kind).Select(p => p.Timeout));
 
     private static int CountRecorders(CircuitGate gate) =>
-        gate.Kinds.All.Length + (gate.Latency.Session is null ? 1 : 2);
+        gate.Calls.Kinds.All.Length + (gate.Latency.Session is null ? 1 : 2);
 
     private void Read()
     {

@@ -1,4 +1,4 @@
-namespace CretoAkka.Gates;
+namespace CretoAkka.Gates.Calls;
 
 /// <summary>Counts the operations that wait for one peer, for <c>max-concurrent-calls</c>. Thread-safe.</summary>
 internal sealed class CallLimit

@@ -4,7 +4,7 @@ using CretoAkka.Core;
 using CretoAkka.Core.Latency;
 using CretoAkka.Latency;
 
-namespace CretoAkka.Gates;
+namespace CretoAkka.Gates.Calls;
 
 /// <summary>How long a call may take, and what has decided that. A running call keeps both through a reload.</summary>
 internal readonly record struct CallTimeout(TimeSpan Duration, TimeoutSource Source)

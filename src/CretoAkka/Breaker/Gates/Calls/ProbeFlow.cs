@@ -1,4 +1,4 @@
-namespace CretoAkka.Gates;
+namespace CretoAkka.Gates.Calls;
 
 /// <summary>
 /// Marks the asynchronous flow of a call that probes a half-open circuit, so that the messages which the call sends can
