@@ -63,6 +63,9 @@ public sealed class PeerCircuitInterceptor : Interceptor
             IsUnavailable = static end =>
                 end is Exception error && CallErrors.IsUnavailable(CallErrors.StatusOf(error)),
             CancellationFailsAfter = failsAfter,
+            IsShortDeadline = options.HasOwnCancellationTime
+                ? null
+                : static error => CallErrors.StatusOf(error).StatusCode == StatusCode.DeadlineExceeded,
             ClassifyTimedException = (error, duration) => IsUnanswered(error) && duration >= failsAfter
                 ? Outcome.Failure
                 : CallErrors.OutcomeOf(CallErrors.StatusOf(error), _isFailure),

@@ -9,15 +9,18 @@ public sealed class PeerCircuitInterceptorOptions
     /// A unary call that ends without an answer, for example at its deadline or by cancellation, counts as a failure of
     /// the peer if it has run for at least this time. If null, such a call does not count. The default is 1 s.
     /// </summary>
-    /// <remarks>Set this value a little below the deadline that a healthy peer always meets.</remarks>
+    /// <remarks>
+    /// By default, shorter deadlines open the circuit too, if they keep expiring for 2 s and the peer answers no call.
+    /// A value that you set replaces that rule.
+    /// </remarks>
     /// <exception cref="ArgumentOutOfRangeException">The value is negative.</exception>
     public TimeSpan? CancellationFailsAfter
     {
         get;
-        set => field = value < TimeSpan.Zero
+        set => (field, HasOwnCancellationTime) = value < TimeSpan.Zero
             ? throw new ArgumentOutOfRangeException(
                 nameof(value), value, $"{nameof(CancellationFailsAfter)} must not be negative. Null turns it off.")
-            : value;
+            : (value, true);
     } = TimeSpan.FromSeconds(1);
 
     /// <summary>
@@ -26,4 +29,7 @@ public sealed class PeerCircuitInterceptorOptions
     /// </summary>
     public Func<Status, bool> IsFailure { get; set => field = value ?? throw new ArgumentNullException(nameof(value)); }
         = static status => status.StatusCode == StatusCode.Unavailable;
+
+    /// <summary>Whether the application has set <see cref="CancellationFailsAfter"/>.</summary>
+    internal bool HasOwnCancellationTime { get; private set; }
 }

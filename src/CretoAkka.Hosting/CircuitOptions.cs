@@ -126,7 +126,7 @@ public sealed class AdaptiveTimeoutOptions
     public int? MinSamples { get; set; }
 
     /// <summary>
-    /// Whether a call may get less time than the request timeout: default true. Sessions adapt either way. Key
+    /// Whether the adaptive timeout ends a call, even before the request timeout: default false. Key
     /// <c>shortens-calls</c>.
     /// </summary>
     public bool? ShortensCalls { get; set; }

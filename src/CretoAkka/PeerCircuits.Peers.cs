@@ -169,9 +169,9 @@ public sealed partial class PeerCircuits
     public CircuitState GetState(PeerId peer) => GateForQuery(peer).Stats().State;
 
     /// <summary>
-    /// Returns the current timeout for calls to a peer. Probes, the first calls after the start or an outage, and calls
-    /// in the modes ObserveOnly and Off get at least the base timeout. An unknown peer is not added, and the result is
-    /// that of a new circuit.
+    /// Returns a peer's adaptive timeout, or <c>call-timeout</c> if that is set. A call that exceeds the adaptive
+    /// timeout is overdue, and goes on for <see cref="PeerReport.NextCallTimeout"/>. An unknown peer is not added, and
+    /// the result is that of a new circuit.
     /// </summary>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>

@@ -85,12 +85,7 @@ public sealed partial class PeerCircuits
     {
         ArgumentNullException.ThrowIfNull(settings);
         lock (_declaring)
-        {
-            var before = Settings;
-            var isChanged = Replace(ListedNode.KeepName(_system, settings));
-            _peers.Updates.Warnings.OfUnusedTimeout(before, settings);
-            return isChanged;
-        }
+            return Replace(ListedNode.KeepName(_system, settings));
     }
 
     /// <summary>

@@ -194,4 +194,10 @@ public enum TransitionCause
 
     /// <summary>Open to half-open: calls without an answer opened the circuit, and another call probes it.</summary>
     EarlyProbe,
+
+    /// <summary>
+    /// Closed to open: several calls have exceeded the adaptive timeout or their gRPC deadline, and the peer has
+    /// answered no call since they began.
+    /// </summary>
+    CallsOverdue,
 }

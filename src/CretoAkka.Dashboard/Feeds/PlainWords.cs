@@ -51,6 +51,7 @@ internal static class PlainWords
         TransitionCause.Evicted or TransitionCause.LastResort => "the quorum needs it",
         TransitionCause.Recalled => "it failed before a restart or its removal",
         TransitionCause.SlowCalls => Of(FailureCause.Slow, errorType: null),
+        TransitionCause.CallsOverdue => "several of its calls are overdue",
         TransitionCause.ConnectionLost => Of(FailureCause.Disconnected, errorType: null),
         TransitionCause.TargetStuck => Of(FailureCause.Stuck, errorType: null),
         _ => "",

@@ -26,6 +26,7 @@ internal sealed class CallAdmission(NodeClock clock, SlotTable slots, ILoggingAd
         if (call.IsOverLimit)
             rejection = rejection with { IsOverLimit = true, Cause = default, RetryAfter = gate.ProbeInterval };
         CircuitTelemetry.Refuse(rejection);
+        ProbeFlow.OnRefusal(gate);
         return rejection;
     }
 

@@ -118,6 +118,12 @@ public record CallOptions
     /// </summary>
     internal Func<object?, bool>? IsUnavailable { get; init; }
 
+    /// <summary>
+    /// Returns whether an exception says that <see cref="MaxWait"/> has expired. Such a call is overdue, although it
+    /// is too short to be a failure. Null if no such call counts.
+    /// </summary>
+    internal Func<Exception, bool>? IsShortDeadline { get; init; }
+
     /// <summary>Whether the call passes a circuit that has opened by itself, and gets the longest timeout.</summary>
     internal bool WaitsForPeer { get; init; }
 

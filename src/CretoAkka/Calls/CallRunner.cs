@@ -85,6 +85,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         var gate = peers.GetOrAdd(peer, PeerUse.Call);
         if (_admission.Admit(gate, options: null, out var call) is not null)
         {
+            ProbeFlow.OnRefusal(gate);
             permit = default;
             return false;
         }
@@ -169,15 +170,16 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         var slot = CallSlot<T>.Rent(slots);
         var trace = call.Samples is null ? default : CallTrace.Begin(gate);
         slot.Begin(gate, call.Admission, call.Samples, call.Now, call.Timeout, options, caller, trace);
-        if (call is { Samples: not null, Admission: { Counter: null, HasPermit: true } })
-            ProbeFlow.Begin(gate, call.Admission.Generation);
+        var probe = call is { Samples: not null, Admission: { Counter: null, HasPermit: true } }
+            ? slot.Probe = ProbeFlow.Begin(gate, call.Admission.Generation)
+            : null;
         T result;
         // The place is freed only after the operation has returned: one that blocks keeps it past the timeout.
         var limit = call.Limit;
         try
         {
             var running = operation(state, slot.Token);
-            Leave(gate, call, trace);
+            Leave(probe, trace);
             if (!running.IsCompletedSuccessfully)
             {
                 if (running.IsFaulted)
@@ -191,7 +193,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         }
         catch (Exception e)
         {
-            Leave(gate, call, trace);
+            Leave(probe, trace);
             return slot.Fail(e);
         }
         finally
@@ -203,11 +205,10 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
 
     // Restores the caller's flow, once the operation has returned.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static void Leave(CircuitGate gate, in AdmittedCall call, in CallTrace trace)
+    private static void Leave(ProbeFlow? probe, in CallTrace trace)
     {
         trace.Leave();
-        if (call.Now is not null)
-            ProbeFlow.Leave(gate);
+        probe?.Leave();
     }
 
     // Not inlined, because every admitted call would then pay for zeroing the local variables of this method.

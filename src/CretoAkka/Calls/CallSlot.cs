@@ -50,9 +50,14 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     /// <summary>The token that the operation gets.</summary>
     public CancellationToken Token => _cancellation.Token;
 
+    /// <summary>The flow of the call, if the call is a probe.</summary>
+    public ProbeFlow? Probe { get; set; }
+
     /// <inheritdoc/>
     protected override bool IsAdaptive => base.IsAdaptive
         && _options is not { WaitsForPeer: true } && !(_options is { HasTimeoutFloor: true } && HasNoKind);
+
+    private bool MayRefuse => !Gate.Circuit.AdmitsFreely || Gate.Peer.Settings.MaxConcurrentCalls is not null;
 
     /// <summary>Returns a slot that is not in use.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)] // Inlining saves about 2 ns of the 100 ns that a call costs.
@@ -123,7 +128,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     public ValueTask<T> Fail(in ValueTask<T> faulted)
     {
         if (_options is { ClassifyException: not null } or { ClassifyTimedException: not null }
-            || _caller.IsCancellationRequested || !TryEnd(_version))
+            || _caller.IsCancellationRequested || MayRefuse || !TryEnd(_version))
             return Fail(FaultOf(faulted));
         _registration.Dispose();
         var task = faulted.AsTask();
@@ -351,6 +356,8 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         try
         {
             outcome = CallOptions.Of(_options, result, now - StartedAt);
+            if (outcome == Outcome.Failure && Probe is { HadRefusal: true })
+                (outcome, IsRefusedInside) = (Outcome.Neutral, true);
             IsUnanswered = outcome == Outcome.Failure && _options?.IsUnavailable?.Invoke(result) is true;
         }
         catch (Exception e)
@@ -382,11 +389,21 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         {
             exception = e;
         }
-        if (outcome == Outcome.Neutral && IsUnanswered)
-            RecordGivingUp(now); // For example, a short gRPC deadline has ended the call.
+        if (outcome != Outcome.Success && !IsCheck && (Probe is { HadRefusal: true } || IsOwnRefusal(exception)))
+            (outcome, IsRefusedInside) = (Outcome.Neutral, true);
+        else if (outcome == Outcome.Neutral && IsUnanswered && !CountsDeadline(exception, now))
+            RecordGivingUp(now);
         Report(outcome, new CallError(exception), now);
         return exception;
     }
+
+    private bool IsOwnRefusal(Exception exception) =>
+        ExceptionChain.Of(exception).OfType<CircuitOpenException>().Any(refusal => refusal.Peer == Gate.Peer.Id);
+
+    // The client's timer may fire a little early. A much earlier end is the peer's answer, not the deadline.
+    private bool CountsDeadline(Exception exception, TimeSpan now) =>
+        _options is { MaxWait: { } deadline, IsShortDeadline: { } isDeadline } && isDeadline(exception)
+        && now - StartedAt >= deadline * 0.9 && TryReportDeadline(deadline * 0.9);
 
     private void Report(Outcome outcome, CallError error, TimeSpan now)
     {
@@ -407,7 +424,8 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
 
     private void RecordGivingUp(TimeSpan now)
     {
-        if (!IsLate(now) && _options is not { IsEndless: true } && Gate.Calls.Cancelled.Record(now - StartedAt, now))
+        if (IsOrdinary && !IsOverdue(now) && !IsLate(now) && _options is not { IsEndless: true }
+            && Gate.Calls.Cancelled.Record(now - StartedAt, now))
             Table.Log.Warning(
                 "Callers keep giving up on {Peer} before it answers, last after {Waited}. Such calls do not count, so "
                 + "the circuit stays closed if the peer hangs. If that time is your timeout, set "
@@ -475,6 +493,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
             _caller = default;
         }
         _options = null;
+        Probe = null;
         if (_isLent)
             _isLent = false;
         else

@@ -27,7 +27,7 @@ internal sealed class ClientStream(CircuitGate gate)
         if (outcome == Outcome.Success)
         {
             gate.Peer.HealthCheck?.OnCallSucceeded(_waitsSince);
-            gate.Latency.Answered(gate.Now);
+            gate.Calls.OnAnswer(gate.Now);
         }
         gate.Record(new(outcome, FailureCause.Exception)
         {

@@ -28,11 +28,13 @@ internal abstract class PermitSlot(SlotTable table)
 
     private static readonly TimeSpan MaxIdleTime = TimeSpan.FromMinutes(1);
 
+    // Short deadlines also expire during a brief pause of a healthy peer, so they must keep expiring for this long.
+    private static readonly TimeSpan MinDeadlineSpan = TimeSpan.FromSeconds(2);
+
     private long _word;
     private long _deadline;
     private TimeSpan _startedAt;
-    private TimeSpan _timeout;
-    private TimeoutSource _source;
+    private CallTimeout _timeout;
     private TimeSpan _adaptive;
     private CallTiming _timing;
     private Admission _admission;
@@ -52,6 +54,9 @@ internal abstract class PermitSlot(SlotTable table)
     private long _seen = -1;
     private TimeSpan _seenSince;
 
+    // Used only by the sweeper: the word of the last permit that it found overdue.
+    private long _overdue = -1;
+
     // Written under the table's lock; any thread may read it.
     private volatile bool _retired;
 
@@ -65,7 +70,7 @@ internal abstract class PermitSlot(SlotTable table)
     public bool IsCheck => _samples is null;
 
     /// <summary>How long the permit is valid, and why.</summary>
-    public CallTimeout Timeout => new(_timeout, _source);
+    public CallTimeout Timeout => _timeout;
 
     /// <summary>
     /// When the permit started. If the permit's duration is not measured, this is the time of the last sweep before its
@@ -82,6 +87,12 @@ internal abstract class PermitSlot(SlotTable table)
     /// <summary>Whether the call got no answer, so that its failure earns an early probe.</summary>
     protected bool IsUnanswered { get; set; }
 
+    /// <summary>Whether the call has failed because its own circuit refused a call inside it.</summary>
+    protected bool IsRefusedInside { get; set; }
+
+    /// <summary>Whether a closed circuit admitted the call, and this process has not paused since.</summary>
+    protected bool IsOrdinary => !IsProbeOrCheck && _pause == PauseEffect.None;
+
     /// <summary>The exception of the call. Set only while its outcome is being reported.</summary>
     protected CallError Error { get; set; }
 
@@ -93,7 +104,7 @@ internal abstract class PermitSlot(SlotTable table)
 
     /// <summary>The timeout of the running permit, before it was lengthened for a call to a closed circuit.</summary>
     protected TimeSpan BareTimeout =>
-        _admission.Counter is not null && IsAdaptive ? Times.Min(_adaptive, _timeout) : _timeout;
+        _admission.Counter is not null && IsAdaptive ? Times.Min(_adaptive, _timeout.Duration) : _timeout.Duration;
 
     /// <summary>The trace of the call. Set before the permit starts.</summary>
     protected CallTrace Trace { get; set; }
@@ -115,7 +126,7 @@ internal abstract class PermitSlot(SlotTable table)
 
     private bool IsProbeOrCheck => _admission.Counter is null || IsCheck;
 
-    private TimeSpan FirstDeadline => NodeClock.SaturatingAdd(_startedAt, _timeout);
+    private TimeSpan FirstDeadline => NodeClock.SaturatingAdd(_startedAt, _timeout.Duration);
 
     /// <summary>
     /// Starts a new permit in this slot, and returns its version. Only the thread that rented the slot may call this
@@ -146,7 +157,7 @@ internal abstract class PermitSlot(SlotTable table)
         CallTimeout timeout,
         bool isTimed = false)
     {
-        table.Expect(timeout.Duration);
+        table.Expect(timeout.DueAfter);
         // Write the references only if they have changed, because each write of a reference costs a GC write barrier.
         // Comparing the admission's counter is enough for both Gate and _admission, because each generation of each
         // gate has its own counter.
@@ -157,10 +168,10 @@ internal abstract class PermitSlot(SlotTable table)
         }
         if (!ReferenceEquals(_samples, samples))
             _samples = samples;
-        (_timeout, _source) = timeout;
-        _adaptive = samples is null ? _timeout : samples.Timeout;
+        _timeout = timeout;
+        _adaptive = samples is null ? _timeout.Duration : samples.Timeout;
         _pause = PauseEffect.None;
-        IsUnanswered = false;
+        IsUnanswered = IsRefusedInside = false;
         var isSample = samples is not null && samples.Chooses(_samplingSequence += SamplingStep);
         if (isSample || isTimed || now is not null)
         {
@@ -193,7 +204,7 @@ internal abstract class PermitSlot(SlotTable table)
                 return true;
             if (seen != (running | Locked))
                 return false;
-            spin.SpinOnce(); // The sweeper is in OnPause, which takes only a moment.
+            spin.SpinOnce(); // The sweeper has locked the word, which takes only a moment.
         }
     }
 
@@ -222,20 +233,27 @@ internal abstract class PermitSlot(SlotTable table)
             Measure(samples, outcome, cause, now);
         else if (outcome == Outcome.Success)
             Gate.Calls.OnAnswer(now);
+        else if (cause == FailureCause.Timeout && IsOverdue(now))
+            MeasureGivenUp(samples);
         var isSlow = outcome == Outcome.Success && _timing != CallTiming.Untimed && Gate.IsSlow(now - _startedAt);
         return outcome == Outcome.Success && !isSlow && _admission.Counter is { } counter
             ? Gate.CountSuccess(counter, _stripe)
             : Record(outcome, cause, isSlow && _admission.HasPermit); // A call without a permit may be a long poll.
     }
 
-    /// <summary>Ends the permit if its deadline has passed.</summary>
+    /// <summary>Ends the permit if its deadline has passed, and tells the gate once if it is overdue.</summary>
     public void Sweep(TimeSpan now)
     {
         var word = Volatile.Read(ref _word);
-        if ((word & Running) == 0 || !(IsPastDeadline(now) || IsBlockedPastTimeout(word, now)))
+        if ((word & Running) == 0)
             return;
-        if (Interlocked.CompareExchange(ref _word, word & ~Running, word) == word)
-            Expire();
+        if (HasRunOut(word, now))
+        {
+            if (Interlocked.CompareExchange(ref _word, word & ~Running, word) == word)
+                Expire();
+        }
+        else if (IsNewlyOverdue(word, now) && Interlocked.CompareExchange(ref _word, word | Locked, word) == word)
+            ReportOverdue(word);
     }
 
     /// <summary>
@@ -252,7 +270,7 @@ internal abstract class PermitSlot(SlotTable table)
         {
             _pause = PauseEffect.Extended;
             (_seen, _seenSince) = (word, now);
-            Volatile.Write(ref _deadline, NodeClock.SaturatingAdd(now, _timeout).Ticks);
+            Volatile.Write(ref _deadline, NodeClock.SaturatingAdd(now, _timeout.Duration).Ticks);
         }
         if (_pause == PauseEffect.Extended && !IsProbeOrCheck && (isDebugging || Gate.Calls.Excuse.TryExcuse(now)))
         {
@@ -300,11 +318,30 @@ internal abstract class PermitSlot(SlotTable table)
     protected void StartDeadline()
     {
         if (_timing == CallTiming.Untimed)
-            Volatile.Write(ref _deadline, NodeClock.SaturatingAdd(Gate.Now, _timeout).Ticks);
+            Volatile.Write(ref _deadline, NodeClock.SaturatingAdd(Gate.Now, _timeout.Duration).Ticks);
     }
 
     /// <summary>Reports a timeout to the gate. Called after a sweep has ended the permit at its deadline.</summary>
-    protected virtual void Expire() => Report(ClassifyTimeout(), FailureCause.Timeout, FirstDeadline);
+    protected virtual void Expire()
+    {
+        if (IsOrdinary)
+            Gate.Calls.Overdue.OnMiss(_timeout.DueAfter, FirstDeadline);
+        Report(ClassifyTimeout(), FailureCause.Timeout, FirstDeadline);
+    }
+
+    /// <summary>Returns whether the call has run for longer than its answer was expected to take.</summary>
+    protected bool IsOverdue(TimeSpan now) =>
+        _timeout.DueAfter < _timeout.Duration && now - _startedAt >= _timeout.DueAfter;
+
+    /// <summary>Reports that the caller's own deadline has ended the call. Returns whether that counts.</summary>
+    protected bool TryReportDeadline(TimeSpan allowed)
+    {
+        // The peer is not to blame for a deadline that most of its answers would miss.
+        if (_pause != PauseEffect.None || !Gate.Peer.Settings.EarlyProbes || allowed <= (_samples!.Typical ?? default))
+            return false;
+        Gate.ReportOverdue(_admission, _startedAt, allowed, MinDeadlineSpan);
+        return true;
+    }
 
     /// <summary>Returns how the timeout of the running permit counts.</summary>
     protected virtual Outcome ClassifyTimeout() => Outcome.Failure;
@@ -340,6 +377,9 @@ internal abstract class PermitSlot(SlotTable table)
             Deadline = FirstDeadline,
             IsSlow = isSlow,
             IsUnanswered = IsUnanswered || _pause != PauseEffect.None, // The fault may be this node's own.
+            Waited = outcome != Outcome.Neutral || _pause != PauseEffect.None || table.IsClosed ? null
+                : IsRefusedInside ? TimeSpan.Zero
+                : Now - _startedAt,
             Error = Error,
         });
 
@@ -369,11 +409,39 @@ internal abstract class PermitSlot(SlotTable table)
         var latency = now - _startedAt;
         // A probe has no counter. It is left out, because its latency includes the rest of the outage.
         var isSlow = latency >= _adaptive && _admission.Counter is not null && IsAdaptive;
-        var isCutOff = isSlow && latency >= _timeout && _timeout < Gate.Peer.Settings.AdaptiveTimeout?.BaseTimeout;
+        var isCutOff = isSlow && latency >= _timeout.Duration
+            && _timeout.Duration < Gate.Peer.Settings.AdaptiveTimeout?.BaseTimeout;
+        // One very slow answer must not delay the detection of a hang for an hour, so it counts only until it was due.
         if (isAnswer)
-            samples.Calls.OnAnswer(isSlow ? latency : TimeSpan.Zero, now);
+            samples.Calls.OnAnswer(isSlow ? Times.Min(latency, _timeout.DueAfter) : TimeSpan.Zero, now);
         else
-            samples.Calls.OnFailure(isCutOff ? _timeout : TimeSpan.Zero);
+            samples.Calls.OnFailure(isCutOff ? _timeout.Duration : TimeSpan.Zero);
+    }
+
+    // The answer is never seen. Unless the adaptive timeout grows, a peer that has become slower would look hung.
+    private void MeasureGivenUp(LatencyRecorder samples)
+    {
+        samples.Calls.OnFailure(_timeout.DueAfter);
+        if (_timing == CallTiming.Sampled)
+            samples.Keep(BareTimeout);
+    }
+
+    private bool HasRunOut(long word, TimeSpan now) => IsPastDeadline(now) || IsBlockedPastTimeout(word, now);
+
+    // A call is overdue a fixed time before its deadline, so a pause of this process postpones both.
+    private bool IsNewlyOverdue(long word, TimeSpan now) =>
+        word != _overdue && _timeout.Duration - _timeout.DueAfter is { Ticks: > 0 } rest
+        && HasRunOut(word, NodeClock.SaturatingAdd(now, rest));
+
+    // The word is unlocked before the gate is told, because the end of the call must not wait for the gate's lock.
+    private void ReportOverdue(long word)
+    {
+        var (gate, admission, startedAt, allowed) = (Gate, _admission, _startedAt, _timeout.DueAfter);
+        var isExcused = _pause == PauseEffect.Excused;
+        _overdue = word;
+        Volatile.Write(ref _word, word);
+        if (!isExcused)
+            gate.ReportOverdue(admission, startedAt, allowed, minSpan: TimeSpan.Zero);
     }
 
     // An untimed call gets its deadline only when its operation returns a task, so an operation that blocks its thread
@@ -385,7 +453,7 @@ internal abstract class PermitSlot(SlotTable table)
             return false;
         if (word != _seen)
             (_seen, _seenSince) = (word, Gate.Now);
-        return now >= NodeClock.SaturatingAdd(_seenSince, _timeout);
+        return now >= NodeClock.SaturatingAdd(_seenSince, _timeout.Duration);
     }
 
     private static long Word(long version) => (version << VersionShift) | Running;

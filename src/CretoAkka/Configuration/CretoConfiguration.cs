@@ -239,8 +239,8 @@ public sealed class CretoConfiguration
         var akka = new AkkaKeys(root);
         return
         [
-            .. FileWarnings(), .. StraySections.Find(root), .. UnusedTimeouts.Find(root), .. akka.Unknown,
-            .. akka.Impossible, .. MisspeltMembers.Find(root), .. FractionalPercentiles.Find(root),
+            .. FileWarnings(), .. StraySections.Find(root), .. akka.Unknown, .. akka.Impossible,
+            .. MisspeltMembers.Find(root), .. FractionalPercentiles.Find(root),
             .. DisabledRules.Find(root, (ObjectNode)Reference.Resolver().Resolve()!),
         ];
     }

@@ -49,9 +49,8 @@ public sealed record PeerReport(
     public long LostMessages { get; init; }
 
     /// <summary>
-    /// The timeout of the next call that has neither a kind nor a timeout of its own. Unlike the timeout in
-    /// <see cref="Latency"/>, it includes the <c>base-timeout</c> that first calls and probes get. Once the peer has
-    /// had such a call over HTTP or gRPC, it is the timeout of those calls.
+    /// How long the next call may take, if it has neither a kind nor a timeout of its own. Once the peer has had such a
+    /// call over HTTP or gRPC, it is the timeout of those calls. <see cref="Latency"/> has the adaptive timeout.
     /// </summary>
     public TimeSpan NextCallTimeout { get; init; }
 

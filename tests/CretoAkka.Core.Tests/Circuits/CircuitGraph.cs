@@ -38,6 +38,8 @@ internal static class CircuitGraph
         yield return (closed, open);
         yield return (closed, Fail(FailureCause.Stuck));
         yield return (closed, Fail(FailureCause.Slow));
+        var overdue = CircuitInput.Fail(closed.Generation) with { IsOverdue = true };
+        yield return (closed, closed.Step(overdue, TimeSpan.Zero, policy).Next);
         yield return (closed, closed.Recall(open, TimeSpan.Zero, policy, mayOpen: true));
         yield return (open, open.Step(CircuitInput.EarlyProbe(), TimeSpan.Zero, policy).Next);
     }

@@ -12,7 +12,7 @@ public sealed class IdlePeerTests : CallingNode
     public void The_first_call_after_an_idle_time_has_time_to_reconnect(string? kind)
     {
         var options = kind is null ? null : new CallOptions { Kind = kind };
-        Start(nodes: "a");
+        Start(Shortens, "a");
         Answer(20, options: options);
         Pass(31);
 
@@ -22,7 +22,7 @@ public sealed class IdlePeerTests : CallingNode
     [Fact]
     public void The_base_timeout_applies_after_30_idle_seconds_and_until_an_answer()
     {
-        Start(nodes: "a");
+        Start(Shortens, "a");
         Answer(20);
         Pass(29);
         Assert.Equal(Seconds(0.1), NextTimeout);
@@ -35,7 +35,7 @@ public sealed class IdlePeerTests : CallingNode
     [Fact]
     public void A_hung_peer_gets_the_base_timeout_once_even_if_its_last_call_before_the_idle_time_timed_out()
     {
-        Start(nodes: "a");
+        Start(Shortens, "a");
         Answer(20);
         AssertHangEndsAfter(0.1, "min-timeout");
         Pass(31);
@@ -48,7 +48,7 @@ public sealed class IdlePeerTests : CallingNode
     [Fact]
     public void A_caller_that_gives_up_on_a_hung_peer_ends_the_base_timeout_too()
     {
-        Start(nodes: "a");
+        Start(Shortens, "a");
         Answer(20);
         Pass(31);
         using var caller = new CancellationTokenSource(Seconds(2), A.Time);
@@ -62,7 +62,7 @@ public sealed class IdlePeerTests : CallingNode
     [Fact]
     public void A_peer_that_answers_pings_is_not_idle()
     {
-        Start();
+        Start(Shortens);
         Answer(20);
         Pass(31);
 

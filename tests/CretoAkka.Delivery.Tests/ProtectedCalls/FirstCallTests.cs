@@ -8,7 +8,7 @@ public sealed class FirstCallTests : CallingNode
     [Fact]
     public void Pings_do_not_shorten_the_first_calls_but_answers_and_reported_latencies_do()
     {
-        Start();
+        Start(Shortens);
         Answer(8);
         A.Circuits.RecordLatency("b", Seconds(0.005));
         AssertHangEndsAfter(10, "base-timeout");
@@ -35,7 +35,7 @@ public sealed class FirstCallTests : CallingNode
     [InlineData("off")]
     public void In_a_mode_that_lets_everything_pass_only_a_given_timeout_is_below_the_base_timeout(string mode)
     {
-        Start($"creto.circuit-breaker.mode = {mode}", "a");
+        Start($"{Shortens}creto.circuit-breaker.mode = {mode}", "a");
         Answer(20);
 
         AssertHangEndsAfter(10, "base-timeout");

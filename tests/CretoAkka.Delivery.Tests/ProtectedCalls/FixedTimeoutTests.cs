@@ -102,13 +102,14 @@ public sealed class FixedTimeoutTests : CallingNode
 
         A.Circuits.UpdateSettings("b", A.Circuits.GetSettings("b") with { CallTimeout = null });
 
-        AssertHangEndsAfter(0.1, "min-timeout");
+        Assert.Equal(Ms(100), A.Circuits.GetTimeout("b"));
+        AssertHangEndsAfter(10, "request-timeout");
     }
 
     [Theory]
     [InlineData("2s", null, Setting)]
     [InlineData("2s", 9.0, Setting)]
-    [InlineData("off", 10.0, "base-timeout")]
+    [InlineData("off", 10.0, "request-timeout")]
     public void A_timeout_names_the_setting_that_applied_when_the_call_began(string before, double? after, string named)
     {
         Start($"{Setting} = {before}", nodes: "a");
@@ -120,17 +121,6 @@ public sealed class FixedTimeoutTests : CallingNode
 
         var timeout = Assert.IsType<CircuitTimeoutException>(call.AsTask().Exception?.InnerException);
         Assert.Contains(named, timeout.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void The_statistics_of_a_kind_show_the_timeout_that_its_next_call_gets()
-    {
-        var options = new CallOptions { Kind = "vote" };
-        Start("creto.circuit-breaker { request-timeout = 3s, adaptive-timeout.shortens-calls = off }", nodes: "a");
-        Answer(20, options: options);
-
-        Assert.Equal(Seconds(3), A.Circuits.GetLatencyStats("b", "vote").Timeout);
-        AssertHangEndsAfter(3, "request-timeout", options);
     }
 
     [Theory]

@@ -20,7 +20,7 @@ public sealed class ImpatientCallerTests : CallingNode
     public void Only_callers_that_keep_waiting_in_vain_cause_a_warning_and_none_opens_the_circuit(
         double patience, int rounds, int calls, int warnings)
     {
-        GiveUp(patience, rounds, calls);
+        KeepGivingUp(patience, rounds, calls);
 
         Assert.Equal((warnings, 0), (Warnings.Count(), A.Circuits.GetStats("b").Trips));
     }
@@ -30,7 +30,7 @@ public sealed class ImpatientCallerTests : CallingNode
     {
         for (var i = 0; i < 3; i++)
         {
-            GiveUp(patience: 2, rounds: 9);
+            KeepGivingUp(patience: 2, rounds: 9);
             Answer(1);
         }
 
@@ -40,12 +40,12 @@ public sealed class ImpatientCallerTests : CallingNode
     [Fact]
     public void With_the_advised_option_the_circuit_opens_instead()
     {
-        GiveUp(patience: 2, rounds: 12, options: new() { CancellationFailsAfter = Seconds(1.9) });
+        KeepGivingUp(patience: 2, rounds: 12, options: new() { CancellationFailsAfter = Seconds(1.9) });
 
         Assert.Equal((CircuitState.Open, 0), (State, Warnings.Count()));
     }
 
-    private void GiveUp(double patience, int rounds, int calls = 1, CallOptions? options = null)
+    private void KeepGivingUp(double patience, int rounds, int calls = 1, CallOptions? options = null)
     {
         for (var round = 0; round < rounds; round++)
         {

@@ -82,7 +82,7 @@ public sealed class ReportingProperties
         creto.quorum.max-open = {{(random.Next(4) == 0 ? 0 : 3)}}
         creto.circuit-breaker {
           mode = {{(random.Next(6) == 0 ? "observe-only" : "automatic")}}
-          timeout = 500ms, backoff.factor = {{random.Next(1, 3)}}, adaptive-timeout.shortens-calls = off
+          timeout = 500ms, backoff.factor = {{random.Next(1, 3)}}
           failure-threshold = {{random.Next(2, 7)}}, success-threshold = {{random.Next(1, 4)}}
           failure-rate { enabled = {{(random.Next(2) == 0 ? "on" : "off")}}, min-outcomes = 5, window = 10 }
           slow-calls { enabled = {{(random.Next(4) > 0 ? "on" : "off")}}, duration = 100ms, min-outcomes = 5, window = 10 }

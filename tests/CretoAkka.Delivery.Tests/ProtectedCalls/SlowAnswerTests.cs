@@ -11,7 +11,7 @@ public sealed class SlowAnswerTests(ITestOutputHelper output) : CallingNode
     [Fact]
     public void A_call_that_was_cut_off_by_mistake_lengthens_the_timeout_until_an_hour_has_passed()
     {
-        Start(nodes: "a");
+        Start(Shortens, "a");
         Answer(200);
         for (var hour = 0; hour < 2; hour++)
         {
@@ -30,7 +30,7 @@ public sealed class SlowAnswerTests(ITestOutputHelper output) : CallingNode
     public void A_slow_answer_lengthens_neither_the_timeout_of_another_kind_nor_that_of_the_session()
     {
         var read = new CallOptions { Kind = "read" };
-        Start();
+        Start(Shortens);
         Answer(1, seconds: 3);
         Answer(20);
         Answer(20, options: read);
@@ -45,7 +45,7 @@ public sealed class SlowAnswerTests(ITestOutputHelper output) : CallingNode
     [Fact]
     public void Calls_that_hang_earn_an_early_probe_although_their_timeout_was_lengthened()
     {
-        Start(nodes: "a");
+        Start(Shortens, "a");
         Answer(200);
         for (var outage = 0; outage < 2; outage++)
         {
@@ -67,7 +67,7 @@ public sealed class SlowAnswerTests(ITestOutputHelper output) : CallingNode
     [Fact]
     public void A_call_with_its_own_timeout_teaches_nothing()
     {
-        Start(nodes: "a");
+        Start(Shortens, "a");
         Answer(200);
         Answer(1, seconds: 2, new() { Timeout = Seconds(3) });
         Answer(200);
@@ -78,7 +78,8 @@ public sealed class SlowAnswerTests(ITestOutputHelper output) : CallingNode
     // The figures are in docs/performance.md.
     [Theory]
     [Trait("Category", "Long")]
-    [InlineData("", 0, 10)]
+    [InlineData("", 0, 0)]
+    [InlineData("adaptive-timeout.shortens-calls = on", 1, 10)]
     [InlineData("adaptive-timeout.enabled = off, request-timeout = 100ms", 100, 1000)]
     [InlineData("adaptive-timeout.enabled = off", 0, 0)]
     public async Task In_an_hour_a_healthy_peer_fails_few_calls_unless_a_fixed_timeout_is_short(
@@ -100,8 +101,10 @@ public sealed class SlowAnswerTests(ITestOutputHelper output) : CallingNode
 
         await Task.WhenAny(Task.WhenAll([.. misses, .. pauses]));
         int[] failed = [misses.Count(call => call.IsFaulted), pauses.Count(call => call.IsFaulted)];
-        output.WriteLine(
-            $"Failed by cache misses: {failed[0]}, by pauses: {failed[1]}. A first hang: {Call(Never)!.Message}");
+        var hang = 0;
+        for (; State == CircuitState.Closed; hang++, Pass(0.1))
+            _ = Begin(Never).AsTask();
+        output.WriteLine($"Failed by cache misses: {failed[0]}, by pauses: {failed[1]}. A hang: {hang / 10.0} s");
         Assert.All(failed, count => Assert.InRange(count, min, max));
     }
 }

@@ -151,19 +151,24 @@ public sealed class HandlerTests : HttpTest
         Assert.Equal(HttpRequestError.Unknown, timeout.HttpRequestError);
     }
 
-    [Fact]
-    public async Task Fast_requests_of_a_kind_shorten_the_timeout_of_that_kind()
+    [Theory]
+    [InlineData(null, CircuitState.Closed)]
+    [InlineData("vote", CircuitState.Open)]
+    public async Task Only_requests_with_a_kind_can_be_overdue_and_they_go_on(string? kind, CircuitState state)
     {
-        using var client = Client(new() { KindOf = _ => "vote" });
+        using var client = Client(new() { KindOf = _ => kind });
         for (var i = 0; i < 20; i++)
             await client.GetAsync("/health");
         Pass(0.2);
         Server.Hangs = true;
-        var request = client.GetAsync("/health");
+        Task[] requests = [client.GetAsync("/health"), client.GetAsync("/health")];
 
         Pass(0.2);
+        Assert.Equal((state, 0), (Stats.State, Stats.Timeouts));
 
-        await Assert.ThrowsAsync<HttpRequestException>(() => request);
+        Pass(2);
+        foreach (var request in requests)
+            await Assert.ThrowsAsync<HttpRequestException>(() => request);
     }
 
     [Theory]

@@ -16,6 +16,7 @@ public abstract class HttpTest : IAsyncLifetime
         creto.circuit-breaker {
           failure-threshold = 2
           max-peers = 3
+          request-timeout = 2s
           adaptive-timeout.base-timeout = 2s
         }
         """;

@@ -6,7 +6,8 @@ namespace CretoAkka.Tests.Calls;
 
 /// <summary>The timeout of a call after fast calls have lowered its peer's adaptive timeout.</summary>
 [Trait("Decision", "D9")]
-public sealed class FittingTimeoutTests() : CallingNodeTest("creto.circuit-breaker.adaptive-timeout.base-timeout = 2s")
+public sealed class FittingTimeoutTests()
+    : CallingNodeTest("creto.circuit-breaker.adaptive-timeout { base-timeout = 2s, shortens-calls = on }")
 {
     private static readonly TimeSpan Trained = Seconds(0.1);
     private static readonly TimeSpan Base = Seconds(2);

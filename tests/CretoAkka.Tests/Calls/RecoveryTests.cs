@@ -193,6 +193,8 @@ public sealed class RecoveryTests() : CallingNodeTest("""
     [InlineData("own", 0, "CallOptions.Timeout.")]
     public async Task A_timeout_names_the_setting_that_decided_it(string peer, double latency, string setting)
     {
+        var all = Circuits.Settings.Default;
+        Circuits.UpdateSettings(all with { AdaptiveTimeout = all.AdaptiveTimeout! with { ShortensCalls = true } });
         for (var i = 0; i < 50 && latency > 0; i++)
             Circuits.RecordSuccess(peer, Seconds(latency));
         Pass(1);

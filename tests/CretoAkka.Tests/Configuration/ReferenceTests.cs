@@ -44,7 +44,7 @@ public sealed class ReferenceTests
         { "circuit-breaker.adaptive-timeout.max-timeout", "29s" },
         { "circuit-breaker.adaptive-timeout.max-samples", "99" },
         { "circuit-breaker.adaptive-timeout.min-samples", "11" },
-        { "circuit-breaker.adaptive-timeout.shortens-calls", "off" },
+        { "circuit-breaker.adaptive-timeout.shortens-calls", "on" },
         { "circuit-breaker.fallback.max-queue-size", "999" },
         { "circuit-breaker.fallback.grace-period", "6s" },
         { "circuit-breaker.fallback.max-queue-bytes", "2MiB" },

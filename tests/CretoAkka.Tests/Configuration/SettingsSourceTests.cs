@@ -8,7 +8,7 @@ namespace CretoAkka.Tests.Configuration;
 [Trait("Decision", "D21")]
 public sealed class SettingsSourceTests : IDisposable
 {
-    private const string UnusedTimeout = "creto.circuit-breaker.request-timeout = 3s\n";
+    private const string UnusedRate = "creto.circuit-breaker.failure-rate.rate = 0.3\n";
     private const string Threshold = "creto.circuit-breaker.failure-threshold";
 
     private readonly TemporaryFolder _folder = new();
@@ -35,23 +35,23 @@ public sealed class SettingsSourceTests : IDisposable
     [Fact]
     public void A_starting_node_warns_once_of_a_setting_without_effect()
     {
-        Start(UnusedTimeout + "creto.instances.bulk {}");
+        Start(UnusedRate + "creto.instances.bulk {}");
         PeerCircuits.Get(_system, "bulk");
 
-        Assert.Contains("creto.circuit-breaker.request-timeout", Assert.Single(Warnings), StringComparison.Ordinal);
+        Assert.Contains("creto.circuit-breaker.failure-rate", Assert.Single(Warnings), StringComparison.Ordinal);
     }
 
     [Fact]
     public void A_reload_logs_only_the_new_warnings()
     {
-        var circuits = Start(UnusedTimeout);
+        var circuits = Start(UnusedRate);
 
-        Write(UnusedTimeout + "session.keep-alive = 2s");
+        Write(UnusedRate + "session.keep-alive = 2s");
         circuits.ReloadSettings();
 
         Assert.Collection(
             Warnings,
-            first => Assert.Contains("request-timeout", first, StringComparison.Ordinal),
+            first => Assert.Contains("failure-rate", first, StringComparison.Ordinal),
             second => Assert.Contains("session.keep-alive", second, StringComparison.Ordinal));
     }
 

@@ -6,12 +6,10 @@ namespace CretoAkka.Peers;
 /// <summary>Changes the settings of one peer, of all peers, or of the whole node. Thread-safe.</summary>
 /// <param name="peers">The peers of this node.</param>
 /// <param name="changing">The lock of that table, so that no peer is added halfway through a change.</param>
-/// <param name="warnings">Logs the changes that do not reach every call or peer.</param>
+/// <param name="warnings">Logs the changes that do not reach every peer.</param>
 /// <param name="log">Logs the addresses that are ignored.</param>
 internal sealed class SettingsUpdates(PeerTable peers, Lock changing, SettingsWarnings warnings, PeerLog log)
 {
-    public SettingsWarnings Warnings => warnings;
-
     /// <inheritdoc cref="PeerCircuits.UpdateSettings(PeerId, PeerSettings)"/>
     public bool UpdateSettings(PeerId peer, PeerSettings settings)
     {
@@ -24,7 +22,6 @@ internal sealed class SettingsUpdates(PeerTable peers, Lock changing, SettingsWa
                     $"These settings change the address or the session of '{peer}'. Remove the peer, and add it again.",
                     nameof(settings));
             (peers.Settings with { Peers = peers.Settings.Peers.Clear().Add(peer, settings) }).Validate();
-            warnings.OfUnusedTimeout(now, settings);
             if (!peers.ApplySettings(gate, settings, isOneOfMany: false))
                 return false;
             peers.ChangeRole(gate, static role => role with { HasOwnSettings = true });
@@ -43,7 +40,6 @@ internal sealed class SettingsUpdates(PeerTable peers, Lock changing, SettingsWa
                     "The settings for all peers must not have an address, and must not change session.",
                     nameof(settings));
             peers.UseSettings((peers.Settings with { Default = settings }).Validate());
-            warnings.OfUnusedTimeout(before, settings);
             var followers = peers.Gates
                 .Where(gate => !HasOwnSettings(gate) && !peers.Settings.Peers.ContainsKey(gate.Peer.Id))
                 .ToList();

@@ -4,30 +4,9 @@ using CretoAkka.Configuration.Keys;
 
 namespace CretoAkka.Peers;
 
-/// <summary>Logs the changes of settings that do not reach every call or peer. Thread-safe.</summary>
+/// <summary>Logs the changes of settings that do not reach every peer. Thread-safe.</summary>
 internal sealed class SettingsWarnings(ILoggingAdapter log)
 {
-    private int _hasWarnedOfTimeout;
-
-    /// <summary>Warns, once for the node, if code has changed a request timeout that calls ignore.</summary>
-    public void OfUnusedTimeout(CretoSettings before, CretoSettings after)
-    {
-        OfUnusedTimeout(before.Default, after.Default);
-        foreach (var peer in after.SortedPeers)
-            OfUnusedTimeout(before.For(peer), after.For(peer));
-    }
-
-    /// <inheritdoc cref="OfUnusedTimeout(CretoSettings, CretoSettings)"/>
-    public void OfUnusedTimeout(PeerSettings before, PeerSettings after)
-    {
-        if (after.RequestTimeout != before.RequestTimeout && UnusedTimeouts.IsUnused(after)
-            && Interlocked.Exchange(ref _hasWarnedOfTimeout, 1) == 0)
-            log.Warning(
-                "RequestTimeout = {Timeout} does not apply to calls, because the adaptive timeout replaces it. Set "
-                + "CallTimeout for a fixed timeout, or adaptive-timeout.shortens-calls = off for a minimum",
-                after.RequestTimeout);
-    }
-
     /// <summary>Lists a change of the settings for all peers, and says how many peers it does not reach.</summary>
     public void OfChangeForAll(PeerSettings before, PeerSettings after, int keepingTheirOwn) => log.Warning(
         "Settings of all circuits changed: {Changes}. Peers that keep their own, from a file or from "

@@ -69,7 +69,7 @@ internal sealed class CircuitGate : ICircuitView
         _policy = settings.Circuit;
         _clock = clock;
         _notify = notify;
-        _circuit = Circuit.Create(_policy, Seed(peer), clock.Now);
+        _circuit = Circuit.Create(_policy, Peer.Seed, clock.Now);
         _published = new(_circuit);
         Latency = new LatencyRecorder(settings);
         Calls = new(Latency);
@@ -227,15 +227,6 @@ internal sealed class CircuitGate : ICircuitView
     private CircuitStats StatsLocked(TimeSpan now) =>
         _counters.Stats(_circuit, _published.Counter.Count - _flushed, _outage.At(now), now);
 
-    // Hashes the name with FNV-1a, which gives the same seed on every run and machine, unlike string.GetHashCode.
-    private static ulong Seed(PeerId peer)
-    {
-        var hash = 14695981039346656037UL;
-        foreach (var c in peer.Value)
-            hash = (hash ^ c) * 1099511628211UL;
-        return hash;
-    }
-
     // The data of one generation that other threads read without the lock. State and mode never change within a
     // generation, so a reader that sees an older Circuit value of this generation still gets both right.
     private sealed class Published(Circuit circuit)
@@ -244,7 +235,7 @@ internal sealed class CircuitGate : ICircuitView
 
         public Circuit Circuit { get => _circuit; set => _circuit = value; }
 
-        public GenerationCounter Counter { get; } = new();
+        public GenerationCounter Counter { get; } = new(circuit.Generation);
     }
 
     // Admission and rejection. No lock is taken while the circuit is closed, or open and before its deadline.
@@ -308,7 +299,7 @@ internal sealed class CircuitGate : ICircuitView
     /// <param name="now">The current time.</param>
     public CircuitRejection Rejection(Circuit refusing, TimeSpan now) => new(
         Peer.Id, refusing.State, refusing.Mode, refusing.TripCause,
-        (EarliestProbeDeadline(refusing) ?? _recovery.EarlyProbeAt(refusing)) is { } at
+        (_probes?.EarliestDeadline(refusing) ?? _recovery.EarlyProbeAt(refusing)) is { } at
             ? NodeClock.Until(at, now)
             : refusing.RetryAfter(now));
 
@@ -371,15 +362,7 @@ internal sealed class CircuitGate : ICircuitView
             CommitLocked(_circuit.Step(CircuitInput.LastResort(), now, _policy), now);
         else if (_recovery.EarlyProbeAt(_circuit) <= now)
             CommitLocked(_circuit.Step(CircuitInput.EarlyProbe(), now, _policy), now);
-        return _circuit.State == CircuitState.HalfOpen ? _probes ??= new(_recovery.Interval, _lock) : null;
-    }
-
-    private TimeSpan? EarliestProbeDeadline(Circuit refusing)
-    {
-        if (refusing.State != CircuitState.HalfOpen)
-            return null;
-        lock (_lock)
-            return _circuit.Generation == refusing.Generation ? _probes?.EarliestDeadline : null;
+        return _circuit.State == CircuitState.HalfOpen ? _probes ??= new(_circuit, _recovery.Interval, _lock) : null;
     }
 
     // Outcomes.
@@ -406,10 +389,40 @@ internal sealed class CircuitGate : ICircuitView
             {
                 { Source: OutcomeSource.Bulk } => JudgeBulkLocked(report, now),
                 { Source: OutcomeSource.Session, Permit: null } => JudgeCheckLocked(report, now),
-                { Outcome: Outcome.Neutral, Permit: null } => CompletionReply.Recorded,
+                { OverdueCalls: > 0 } when report.Permit != _circuit.Generation => CompletionReply.Stale,
+                { Admission.Counter.EndedOverdue: true } => JudgeLateLocked(report, now),
+                { Outcome: Outcome.Neutral } => JudgeNeutralLocked(report, now),
                 _ => JudgeLocked(report, now),
             };
         }
+    }
+
+    // The call was running when overdue calls opened the circuit. Its success ends the open period, and is a probe.
+    private CompletionReply JudgeLateLocked(in OutcomeReport report, TimeSpan now)
+    {
+        _counters.Increment(report.Outcome, report.Cause);
+        if (report is { Outcome: Outcome.Success, IsSlow: false } && _recovery.TrustsLateSuccess(_circuit))
+        {
+            CommitLocked(_circuit.Step(CircuitInput.Answer(_circuit.Generation, TimeSpan.Zero), now, _policy), now);
+            CountAsProbeLocked(now);
+        }
+        return CompletionReply.Recorded;
+    }
+
+    private CompletionReply JudgeNeutralLocked(in OutcomeReport report, TimeSpan now)
+    {
+        var reply = report.Permit is null ? CompletionReply.Recorded : JudgeLocked(report, now);
+        if (_circuit.State == CircuitState.HalfOpen && report.Admission?.Generation == _circuit.Generation
+            && report.Waited is { } waited
+            && _recovery.TrustsNeutralProbe(Calls.Overdue.OnNeutralProbe(_circuit, waited, now)))
+            CountAsProbeLocked(now);
+        return reply;
+    }
+
+    private void CountAsProbeLocked(TimeSpan now)
+    {
+        LatestProbe.Record(Outcome.Success, now);
+        CommitLocked(_circuit.Step(CircuitInput.SucceedWithoutPermit(now, OutcomeSource.Calls), now, _policy), now);
     }
 
     private CompletionReply JudgeLocked(OutcomeReport report, TimeSpan now)
@@ -471,10 +484,7 @@ internal sealed class CircuitGate : ICircuitView
         lock (_lock)
         {
             if (!isCounted && !counter.TryCount(out isBusy))
-            {
-                _counters.IncrementStale();
-                return CompletionReply.Stale;
-            }
+                return Record(new(Outcome.Success) { Admission = new(counter.Generation, counter) });
             if (isBusy)
                 counter.Stripe();
             if (_circuit.IsSuspected)
@@ -492,7 +502,7 @@ internal sealed class CircuitGate : ICircuitView
         {
             var seen = FlushSuccessesLocked(now);
             var failure = window?.WouldTrip(now) is true ? input.WithRateExceeded() : input;
-            var average = _circuit.Mode == CircuitMode.Off ? _average : _average.Fail();
+            var average = _circuit.Mode == CircuitMode.Off ? _average : report.AddTo(_average);
             var step = StepWithinBudgetLocked(failure, IsolationRank.Open, average, now, out var refusal);
             if (LeavesClosedLocked(step) && !_published.Counter.TrySeal(seen))
             {
@@ -521,7 +531,7 @@ internal sealed class CircuitGate : ICircuitView
     {
         if (step.Reply == CircuitReply.Stale)
             _counters.IncrementStale();
-        else if (_circuit.Mode != CircuitMode.Off)
+        else if (_circuit.Mode != CircuitMode.Off && report.OverdueCalls == 0)
             _counters.Increment(report.Outcome, report.Cause);
         if (step.Reply != CircuitReply.Stale && _circuit.State == CircuitState.HalfOpen)
             LatestProbe.Record(report.Outcome, now);
@@ -828,6 +838,7 @@ internal sealed class CircuitGate : ICircuitView
     private void StartGenerationLocked(Circuit before, Circuit after, TimeSpan now, bool renewed, CallError error)
     {
         _published.Counter.Seal();
+        _published.Counter.EndedOverdue = after.Cause == TransitionCause.CallsOverdue;
         _counters.AddSuccesses(_published.Counter.Count - _flushed);
         _flushed = 0;
         _probes = null;

@@ -57,9 +57,14 @@ internal sealed class FailureWindows(PeerSettings settings, FailureRateRule? ses
             Slow?.Succeed(1, now);
     }
 
-    /// <summary>Returns the window in which a failure counts.</summary>
-    public OutcomeWindow? OfFailure(in OutcomeReport failure) =>
-        failure.IsSlow ? Slow : failure.Source == OutcomeSource.Session ? Session : Calls;
+    /// <summary>Returns the window in which a failure counts. Overdue calls count only when they end.</summary>
+    public OutcomeWindow? OfFailure(in OutcomeReport failure) => failure switch
+    {
+        { OverdueCalls: > 0 } => null,
+        { IsSlow: true } => Slow,
+        { Source: OutcomeSource.Session } => Session,
+        _ => Calls,
+    };
 
     /// <summary>
     /// Checks whether one more slow call opens the circuit. A call that does not open the circuit is added to

@@ -9,7 +9,7 @@ namespace CretoAkka.Gates;
 /// Before the circuit opens, the gate seals the counter, so that no success can be added after the decision to open.
 /// The caller must hold the gate's lock to seal, read or stripe the counter.
 /// </remarks>
-internal sealed class GenerationCounter
+internal sealed class GenerationCounter(long generation = 0)
 {
     /// <summary>
     /// The number of successes after which the counter is striped, with one stripe for each processor.
@@ -21,6 +21,12 @@ internal sealed class GenerationCounter
 
     // One counter for each processor. Null until the counter is striped.
     private volatile Padded[]? _stripes;
+
+    /// <summary>The generation whose successes are counted.</summary>
+    public long Generation => generation;
+
+    /// <summary>Whether overdue calls have ended this generation. The outcomes of its calls then still count.</summary>
+    public bool EndedOverdue { get; set; }
 
     /// <summary>The number of successes so far. A sealed counter returns the number at the time of sealing.</summary>
     public long Count

@@ -1,5 +1,6 @@
 using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Quorums;
 using CretoAkka.Metrics;
 
 namespace CretoAkka.Gates;
@@ -27,6 +28,12 @@ internal readonly record struct OutcomeReport(Outcome Outcome, FailureCause Caus
     /// <summary>Whether a failed call got no answer, and so earns an early probe.</summary>
     public bool IsUnanswered { get; init; }
 
+    /// <summary>How long a neutral call has waited for the peer. Null if this node has interrupted the call.</summary>
+    public TimeSpan? Waited { get; init; }
+
+    /// <summary>If above zero, this is not the outcome of a call, but says that so many calls are overdue.</summary>
+    public int OverdueCalls { get; init; }
+
     /// <summary>The exception of a failed call, for the log.</summary>
     public CallError Error { get; init; }
 
@@ -37,13 +44,22 @@ internal readonly record struct OutcomeReport(Outcome Outcome, FailureCause Caus
     public CircuitInput ToInput(TimeSpan now) => (Permit, Outcome) switch
     {
         ({ } permit, Outcome.Success) => CircuitInput.Succeed(permit, Source),
-        ({ } permit, Outcome.Failure) => CircuitInput.Fail(permit, Cause, Source) with { IsUnanswered = IsUnanswered },
+        ({ } permit, Outcome.Failure) =>
+            CircuitInput.Fail(permit, Cause, Source) with { IsUnanswered = IsUnanswered, IsOverdue = OverdueCalls > 0 },
         ({ } permit, _) => CircuitInput.Ignore(permit),
         (_, Outcome.Failure) =>
             CircuitInput.ReportFailure(StartedAt, cause: Cause) with { IsUnanswered = IsUnanswered },
         _ when Admission is null => CircuitInput.ReportSuccess(StartedAt ?? now),
         _ => CircuitInput.SucceedWithoutPermit(StartedAt ?? now, Source),
     };
+
+    /// <summary>Adds this failure to the average by which the isolation budget compares peers.</summary>
+    public OutcomeAverage AddTo(OutcomeAverage average)
+    {
+        for (var i = 1; i < OverdueCalls; i++)
+            average = average.Fail();
+        return average.Fail();
+    }
 }
 
 /// <summary>The exception of a call, if any. Reading it from a task allocates, so only a trip does that.</summary>
@@ -62,7 +78,7 @@ internal static class OutcomeReports
         {
             var now = gate.Now;
             gate.Peer.OnReported();
-            gate.Latency.Answered(now);
+            gate.Calls.OnAnswer(now);
             if (latency is not { } took)
                 return gate.Record(new(Outcome.Success));
             gate.Latency.Calls.CountAnswer();
@@ -75,6 +91,23 @@ internal static class OutcomeReports
         {
             gate.Peer.OnReported();
             return gate.Record(new(Outcome.Failure, cause) { StartedAt = startedAt });
+        }
+
+        /// <summary>Records that a call is overdue, and opens the circuit if enough calls are.</summary>
+        /// <param name="admission">How the gate admitted the call.</param>
+        /// <param name="startedAt">When the call began.</param>
+        /// <param name="allowed">The time that the call has exceeded.</param>
+        /// <param name="minSpan">For how long calls must have been overdue.</param>
+        public void ReportOverdue(in Admission admission, TimeSpan startedAt, TimeSpan allowed, TimeSpan minSpan)
+        {
+            var (circuit, threshold) = (gate.Circuit, gate.Peer.Settings.Circuit.FailureThreshold);
+            gate.Calls.Overdue.OnMiss(allowed, gate.Now);
+            if (circuit.AdmitsFreely && circuit.Generation == admission.Generation
+                && gate.Calls.Overdue.Add(admission.Generation, startedAt, threshold, minSpan))
+                gate.Record(new(Outcome.Failure, FailureCause.Timeout)
+                {
+                    Admission = admission, OverdueCalls = threshold, IsUnanswered = true,
+                });
         }
 
         /// <summary>Records the outcome of a ping, a marker or a health check.</summary>

@@ -74,6 +74,9 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// </summary>
     public bool IsPinged => TakesMessages && HasSession;
 
+    /// <summary>The seed of the circuit: the FNV-1a hash of the name, which is the same in every process.</summary>
+    public ulong Seed => Id.Value.Aggregate(14695981039346656037UL, static (hash, c) => (hash ^ c) * 1099511628211UL);
+
     /// <summary>
     /// Whether pings or health checks will notice that the peer is back. If not, the application's calls and messages
     /// must probe it.

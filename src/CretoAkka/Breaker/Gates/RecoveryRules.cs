@@ -19,6 +19,19 @@ internal readonly struct RecoveryRules(Peer peer, IsolationLease lease, TimeSpan
 
     private bool ReportsUnhealthy => peer.HealthCheck is { ReportsUnhealthy: true };
 
+    private bool FailsPingsOrChecks =>
+        peer.HealthCheck?.LastFailure is not null || (peer.IsPinged && peer.Liveness.Timeouts > 0);
+
+    /// <summary>
+    /// Returns whether a neutral probe counts toward closing, after <paramref name="quiet"/> without a sign of a hang.
+    /// Otherwise a circuit whose callers give up every probe would stay half-open for good.
+    /// </summary>
+    public bool TrustsNeutralProbe(TimeSpan quiet) => quiet >= peer.Settings.Circuit.OpenTimeout && !FailsPingsOrChecks;
+
+    /// <summary>Returns whether the late success of an overdue call shows that the circuit opened by mistake.</summary>
+    public bool TrustsLateSuccess(Circuit circuit) =>
+        circuit is { AdmitsFreely: false, TripCause: TransitionCause.CallsOverdue } && !IsDraining;
+
     /// <summary>Returns whether only calls can close a circuit, and its peer wants them.</summary>
     /// <remarks>A peer may answer pings and checks while its calls fail, so calls close what calls opened.</remarks>
     public bool NeedsCalls(Circuit circuit) =>

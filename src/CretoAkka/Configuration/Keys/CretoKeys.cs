@@ -151,11 +151,11 @@ internal static class PeerKeys
     public static readonly SettingKey<PeerDraft> Timeout = Key("timeout", Ranges.Time,
         d => d.Circuit.OpenTimeout, (d, v) => d.With(d.Circuit with { OpenTimeout = v }));
 
-    public static readonly SettingKey<PeerDraft> CallTimeout = Key(
+    private static readonly SettingKey<PeerDraft> CallTimeout = Key(
         "call-timeout", new Optional<TimeSpan>("off", Ranges.Time),
         d => d.Settings.CallTimeout, (d, v) => d with { Settings = d.Settings with { CallTimeout = v } });
 
-    public static readonly SettingKey<PeerDraft> RequestTimeout = Key("request-timeout", Ranges.Time,
+    private static readonly SettingKey<PeerDraft> RequestTimeout = Key("request-timeout", Ranges.Time,
         d => d.Settings.RequestTimeout, (d, v) => d with { Settings = d.Settings with { RequestTimeout = v } });
 
     public static readonly SettingKey<PeerDraft> BackoffMax = Key("backoff.max", Ranges.Time,

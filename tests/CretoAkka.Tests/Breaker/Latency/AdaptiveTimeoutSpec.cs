@@ -9,7 +9,7 @@ namespace CretoAkka.Tests.Latency;
 
 public class AdaptiveTimeoutSpec() : CircuitTestKit(TestSettings.Peer with
 {
-    AdaptiveTimeout = new AdaptiveTimeoutPolicy { BaseTimeout = TimeSpan.FromSeconds(2) },
+    AdaptiveTimeout = new AdaptiveTimeoutPolicy { BaseTimeout = TimeSpan.FromSeconds(2), ShortensCalls = true },
 })
 {
     private static readonly PeerId Node2 = "node-2";

@@ -4,15 +4,16 @@ namespace CretoAkka.Gates.Calls;
 
 /// <summary>
 /// Tracks the calls that probe one half-open circuit. Decides whether another call may start, and keeps the deadlines
-/// of the running calls. The gate uses it under its lock. The two methods for messages take that lock themselves.
+/// of the running calls. The gate uses it under its lock. The methods that others call take that lock themselves.
 /// </summary>
 /// <remarks>
 /// A call that may wait longer than the base timeout does not keep shorter ones from probing. Of those whose timeout is
 /// finite, only half-open-max-calls may be unanswered in each base timeout, so many polls can delay the others.
 /// </remarks>
+/// <param name="halfOpen">The circuit when its first probe came.</param>
 /// <param name="interval">The minimum time between two calls that probe before the open period is over.</param>
 /// <param name="gateLock">The lock of the gate.</param>
-internal sealed class CallProbes(TimeSpan interval, Lock gateLock)
+internal sealed class CallProbes(Circuit halfOpen, TimeSpan interval, Lock gateLock)
 {
     private readonly List<TimeSpan> _deadlines = [];
     private readonly List<TimeSpan> _longStarts = [];
@@ -22,8 +23,12 @@ internal sealed class CallProbes(TimeSpan interval, Lock gateLock)
     // The number of running probes for which no message has been claimed.
     private int _unclaimed;
 
-    /// <summary>The earliest deadline of a running probe. Null if no probe is running.</summary>
-    public TimeSpan? EarliestDeadline => _deadlines.Count > 0 ? _deadlines.Min() : null;
+    /// <summary>Returns the earliest deadline of a probe that runs in this circuit. Null if none does.</summary>
+    public TimeSpan? EarliestDeadline(Circuit circuit)
+    {
+        lock (gateLock)
+            return circuit.Generation == halfOpen.Generation && _deadlines.Count > 0 ? _deadlines.Min() : null;
+    }
 
     /// <summary>Whether a call may ask a half-open circuit for a permit.</summary>
     public bool Allows(Circuit circuit, TimeSpan now) =>

@@ -11,6 +11,9 @@ internal readonly record struct CallTimeout(TimeSpan Duration, TimeoutSource Sou
 {
     private const string Section = "creto.circuit-breaker.";
 
+    /// <summary>When the call becomes overdue. Equal to <see cref="Duration"/> if the call never does.</summary>
+    public TimeSpan DueAfter { get; private init; } = Duration;
+
     /// <summary>Whether the timeout comes from the call's options or from <c>call-timeout</c>.</summary>
     public bool IsFixed => Source is TimeoutSource.Options or TimeoutSource.CallTimeout;
 
@@ -31,6 +34,21 @@ internal readonly record struct CallTimeout(TimeSpan Duration, TimeoutSource Sou
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static CallTimeout Choose(PeerSettings settings, in TimeoutInputs call)
     {
+        var adaptive = Adapt(settings, call);
+        if (adaptive.IsFixed || settings.AdaptiveTimeout is not { ShortensCalls: false }
+            || settings.RequestTimeout < adaptive.Duration)
+            return adaptive;
+        // Only latencies can say when an answer is due. Without early probes, a wrong guess could cost an open period.
+        return new(settings.RequestTimeout, TimeoutSource.RequestTimeout)
+        {
+            DueAfter = !call.NeedsBase && settings.EarlyProbes ? adaptive.Duration : settings.RequestTimeout,
+        };
+    }
+
+    /// <summary>Returns the timeout that the call would get with <c>shortens-calls = on</c>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static CallTimeout Adapt(PeerSettings settings, in TimeoutInputs call)
+    {
         if (call.Own is { } own)
             return new(own, TimeoutSource.Options);
         if (settings.CallTimeout is { } configured && !call.WaitsForPeer)
@@ -41,9 +59,7 @@ internal readonly record struct CallTimeout(TimeSpan Duration, TimeoutSource Sou
         var adaptive = call.WaitsForPeer ? policy.MaxTimeout : call.Adaptive;
         var minimum = call.NeedsBase ? policy.BaseTimeout : Times.Min(call.Floor, policy.BaseTimeout);
         var duration = Times.Max(adaptive, minimum);
-        return !policy.ShortensCalls && settings.RequestTimeout >= duration
-            ? new(settings.RequestTimeout, TimeoutSource.RequestTimeout)
-            : new(duration, SourceOf(duration, adaptive, policy));
+        return new(duration, SourceOf(duration, adaptive, policy));
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -82,21 +98,21 @@ internal static class ShownTimeouts
 {
     extension(CircuitGate gate)
     {
-        /// <summary>The latency statistics of calls without a kind, with their usual timeout.</summary>
+        /// <summary>The latency statistics of calls without a kind, with their adaptive timeout.</summary>
         public LatencyStats LatencyStats => gate.StatsOf(gate.Latency);
 
         /// <inheritdoc cref="PeerReport.NextCallTimeout"/>
-        public TimeSpan NextCallTimeout => Duration(
-            gate,
-            gate.Latency,
-            needsBase: !gate.Circuit.AdmitsFreely || gate.Latency.MayReconnect(gate.Now)
-                || gate.Latency.Calls.IncludesHttp || gate.Latency.Calls.NeedsBase(gate.Peer.Settings));
+        public TimeSpan NextCallTimeout => CallTimeout.Choose(gate.Peer.Settings, InputsOf(gate, gate.Latency) with
+        {
+            NeedsBase = !gate.Circuit.AdmitsFreely || gate.Latency.MayReconnect(gate.Now)
+                || gate.Latency.Calls.IncludesHttp || gate.Latency.Calls.NeedsBase(gate.Peer.Settings),
+        }).Duration;
 
-        /// <summary>Returns the latency statistics of one kind of call, with its usual timeout.</summary>
+        /// <summary>Returns the latency statistics of one kind of call, with its adaptive timeout.</summary>
         public LatencyStats StatsOf(LatencyRecorder kind) =>
-            kind.Stats with { Timeout = Duration(gate, kind, needsBase: false) };
+            kind.Stats with { Timeout = CallTimeout.Adapt(gate.Peer.Settings, InputsOf(gate, kind)).Duration };
     }
 
-    private static TimeSpan Duration(CircuitGate gate, LatencyRecorder kind, bool needsBase) =>
-        CallTimeout.Choose(gate.Peer.Settings, new(kind.Timeout, kind.Calls.FloorAt(gate.Now), needsBase)).Duration;
+    private static TimeoutInputs InputsOf(CircuitGate gate, LatencyRecorder kind) =>
+        new(kind.Timeout, kind.Calls.FloorAt(gate.Now));
 }

@@ -16,6 +16,9 @@ internal sealed class PeerCalls(LatencyRecorder withoutKind)
     /// <summary>The calls that their callers have given up since the peer last answered a call.</summary>
     public CancelledCalls Cancelled { get; } = new();
 
+    /// <inheritdoc cref="OverdueCalls"/>
+    public OverdueCalls Overdue { get; } = new();
+
     /// <summary>Records that the peer has answered a call.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void OnAnswer(TimeSpan now)
@@ -23,6 +26,7 @@ internal sealed class PeerCalls(LatencyRecorder withoutKind)
         withoutKind.Answered(now);
         Excuse.OnAnswer();
         Cancelled.OnAnswer();
+        Overdue.OnAnswer(now);
     }
 
     /// <summary>Records that the circuit has closed after an outage.</summary>
