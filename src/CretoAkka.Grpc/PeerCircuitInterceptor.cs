@@ -60,6 +60,7 @@ public sealed class PeerCircuitInterceptor : Interceptor
         _withoutDeadline = new()
         {
             HasTimeoutFloor = true,
+            WaitsForOperation = false,
             IsUnavailable = static end =>
                 end is Exception error && CallErrors.IsUnavailable(CallErrors.StatusOf(error)),
             CancellationFailsAfter = failsAfter,

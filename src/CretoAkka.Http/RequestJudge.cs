@@ -36,6 +36,7 @@ internal sealed class RequestJudge(PeerCircuitHandlerOptions options, ILoggingAd
             Timeout = isEndless ? TimeSpan.MaxValue : timeout,
             MaxWait = isEndless ? TimeSpan.MaxValue : timeout,
             HasTimeoutFloor = true,
+            WaitsForOperation = false,
             DisposesLateResult = false, // ClientCalls may still give the response to a caller that has cancelled.
             IsUnavailable = static end => end is Exception or HttpResponseMessage
             {

@@ -25,8 +25,8 @@ public sealed partial class PeerCircuits
     /// <typeparam name="T">The type of the result.</typeparam>
     /// <param name="peer">The peer to call. It is added if it is unknown.</param>
     /// <param name="operation">
-    /// The work to do. Its token is cancelled at the deadline, or when the caller cancels. In both cases the call ends
-    /// at once, even if the operation ignores the token.
+    /// The work to do. Its token is cancelled at the deadline, or when the caller cancels. The call then waits up to a
+    /// minute for the operation to end, but not past the deadline if the operation has not used the token.
     /// </param>
     /// <param name="cancellationToken">
     /// Cancels the call. By default, a cancelled call counts as neither success nor failure of the peer.

@@ -86,14 +86,15 @@ public record CallOptions
     public bool? DisposesLateResult { get; init; }
 
     /// <summary>
-    /// Whether a call that times out or is cancelled waits until its operation has ended. Set it if you dispose or
-    /// reuse something that the operation uses, such as a connection or a <c>DbContext</c>.
+    /// Whether a call that times out or is cancelled waits until its operation has ended. If null, it waits up to a
+    /// minute, but not past its timeout if the operation has not used its token. If false, it ends at once, so do not
+    /// dispose what the operation uses. If true, it waits without a limit, and returns a late result.
     /// </summary>
     /// <remarks>
-    /// The operation's token is cancelled as usual, and a timeout counts for the circuit at its deadline. If the
-    /// operation still returns a result, the caller gets it. An operation that never ends makes the call wait forever.
+    /// In each case the operation's token is cancelled at once, and a timeout counts for the circuit at its deadline.
+    /// An operation uses its token if it registers a callback, as drivers do. Merely reading the token is not enough.
     /// </remarks>
-    public bool WaitsForOperation { get; init; }
+    public bool? WaitsForOperation { get; init; }
 
     /// <summary>
     /// Whether the call gets at least the base timeout, unless it has a timeout or the latencies of a kind. The calls

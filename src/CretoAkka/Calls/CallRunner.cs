@@ -68,6 +68,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
             ClassifyResult = _ => Judge(),
             ClassifyException = _ => Judge(),
             ClassifyTimeout = Judge,
+            WaitsForOperation = false,
         };
         var timeout = new CallTimeout(peers.Settings.Session.MinTimeout, TimeoutSource.Options);
         var running = StartInSlot(

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Threading.Tasks.Sources;
 using Akka.Event;
+using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
 using CretoAkka.Gates.Calls;
@@ -16,6 +17,9 @@ namespace CretoAkka.Calls;
 [SuppressMessage("Design", "CA1001", Justification = "A token source without a timer holds nothing to dispose.")]
 internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
 {
+    // Longer than the 30 s for which database drivers usually wait for a command.
+    private static readonly TimeSpan MaxWaitForOperation = TimeSpan.FromMinutes(1);
+
     [ThreadStatic]
     private static CallSlot<T>? _cached;
 
@@ -33,6 +37,11 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     private long _version;
     private bool _abandoned;
     private volatile bool _hasTimedOut;
+
+    // The caller of an abandoned call gets this exception when the operation has ended, or at _waitsUntil.
+    private Exception? _withheld;
+    private TimeSpan _waitsUntil;
+    private volatile bool _hasOperationEnded;
 
     // True while a call uses this slot, but the slot is still stored in _cached. Rent sets this flag instead of
     // clearing _cached, so a call that completes synchronously need not put the slot back, which saves a thread-local
@@ -112,7 +121,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     {
         if (!TryEnd(_version))
         {
-            ReleaseLate(result);
+            EndLate(result);
             return Pending();
         }
         _registration.Dispose();
@@ -141,7 +150,10 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     public ValueTask<T> Fail(Exception exception)
     {
         if (!TryEnd(_version))
+        {
+            EndLate();
             return Pending();
+        }
         _registration.Dispose();
         var thrown = Report(exception);
         ReturnUnread();
@@ -177,9 +189,9 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
             // The operation's value task was already awaited, or its source is faulty. The task may still invoke the
             // callback later, so this slot must not be reused.
             ReleasePlace();
-            if (!TryEnd(_version))
-                return task;
-            Abandon(Report(e));
+            EndLate();
+            if (TryEnd(_version))
+                Abandon(Report(e));
             return task;
         }
         OnCompleted();
@@ -187,11 +199,13 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     }
 
     /// <inheritdoc/>
-    public override bool KeepsPlace(TimeSpan now)
+    public override bool SweepAbandoned(TimeSpan now)
     {
         if (IsPastDeadline(now))
             ReleasePlace();
-        return Volatile.Read(ref _limit) is not null;
+        if (Volatile.Read(ref _withheld) is not null && (now >= _waitsUntil || Table.IsClosed))
+            ReleaseCaller();
+        return Volatile.Read(ref _limit) is not null || Volatile.Read(ref _withheld) is not null;
     }
 
     /// <inheritdoc/>
@@ -277,7 +291,9 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         {
             ReleasePlace();
             if (fault is null)
-                ReleaseLate(result);
+                EndLate(result);
+            else
+                EndLate();
             return;
         }
         if (fault is not null)
@@ -319,10 +335,22 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         _source.SetException(exception);
     }
 
-    private void ReleaseLate(T result)
+    // The caller also waits until the result is disposed, because a reader or a transaction uses its connection.
+    private void EndLate(T result)
     {
-        if (_options is not { WaitsForOperation: true }) // Such a call gives the result to its caller.
-            LateResults.Release(result, _options);
+        if (_options is { WaitsForOperation: true }) // Such a call gives the result to its caller.
+            return;
+        var release = LateResults.ReleaseAsync(result, _options);
+        if (release.IsCompleted)
+            EndLate();
+        else
+            release.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(EndLate);
+    }
+
+    private void EndLate()
+    {
+        _hasOperationEnded = true;
+        ReleaseCaller();
     }
 
     private void ReleasePlace()
@@ -337,7 +365,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         if (_hasTimedOut)
             ReleasePlace();
         else if (_limit is not null)
-            Table.AddCancelled(this);
+            Table.AddAbandoned(this);
     }
 
     private Exception? Report(T result)
@@ -363,7 +391,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         catch (Exception e)
         {
             thrown = e;
-            LateResults.Release(result, _options);
+            _ = LateResults.ReleaseAsync(result, _options);
         }
         Report(outcome, FailureCause.Result, now);
         return thrown;
@@ -453,8 +481,8 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         return true;
     }
 
-    // Ends the call without waiting for the operation. The caller continues at once, the operation's token is
-    // cancelled, and any later result of the operation is released.
+    // Ends the call before its operation: the operation's token is cancelled, and any later result is released. The
+    // caller waits for the operation, because it may next dispose something that the operation still uses.
     private void Abandon(Exception reason)
     {
         _abandoned = true;
@@ -464,6 +492,21 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         // A caller's code must not hold up the sweep. The continuation of a check only tells an actor, so it runs here:
         // virtual time would not wait for a pool thread.
         _source.RunContinuationsAsynchronously = !IsCheck;
+        var (now, usesToken) = (Gate.Now, OperationTokens.Cancel(_cancellation));
+        var end = NodeClock.SaturatingAdd(now, MaxWaitForOperation);
+        _waitsUntil = usesToken ? end : Times.Min(end, _hasTimedOut ? now : LatestDeadline(now));
+        // With this fence, either the thread that ends the operation finds the reason, or this thread sees the end.
+        Interlocked.Exchange(ref _withheld, reason);
+        if (_options?.WaitsForOperation is not null || _hasOperationEnded || now >= _waitsUntil)
+            ReleaseCaller();
+        else
+            Table.AddAbandoned(this);
+    }
+
+    private void ReleaseCaller()
+    {
+        if (Interlocked.Exchange(ref _withheld, null) is not { } reason)
+            return;
         try
         {
             _source.SetException(reason);
@@ -473,7 +516,6 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
             // The caller's synchronization context has refused the continuation. Ignore the exception, because this
             // thread may have other calls to end.
         }
-        _ = _cancellation.CancelAsync();
     }
 
     private void Return()

@@ -2,15 +2,12 @@ using System.Data.Common;
 
 namespace CretoAkka.Calls;
 
-/// <summary>Releases the result of an operation whose caller has got an exception instead.</summary>
+/// <summary>Releases the result of an operation whose caller gets an exception instead.</summary>
 internal static class LateResults
 {
     /// <summary>Disposes a result, if <see cref="CallOptions.DisposesLateResult"/> allows it. Never throws.</summary>
-    public static void Release<T>(T result, CallOptions? options)
-    {
-        if (options?.DisposesLateResult ?? IsOwnedByCaller(result))
-            _ = DisposeAsync(result);
-    }
+    public static Task ReleaseAsync<T>(T result, CallOptions? options) =>
+        options?.DisposesLateResult ?? IsOwnedByCaller(result) ? DisposeAsync(result) : Task.CompletedTask;
 
     // Any other result may be shared, such as a client that was merely slow to connect.
     private static bool IsOwnedByCaller<T>(T result) =>
@@ -28,7 +25,7 @@ internal static class LateResults
         }
         catch (Exception)
         {
-            // The caller already has the exception that ended its call.
+            // The caller gets the exception that ended its call.
         }
     }
 }

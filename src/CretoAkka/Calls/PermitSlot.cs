@@ -307,9 +307,14 @@ internal abstract class PermitSlot(SlotTable table)
     }
 
     /// <summary>
-    /// Frees the place of a cancelled call if its deadline has passed. Returns whether it still has that place.
+    /// Frees the place and the caller of a call that has ended before its operation, when their time is up. Returns
+    /// whether one of them is still held.
     /// </summary>
-    public virtual bool KeepsPlace(TimeSpan now) => false;
+    public virtual bool SweepAbandoned(TimeSpan now) => false;
+
+    /// <summary>Returns the deadline of the latest permit. One that has none yet gets its whole timeout.</summary>
+    protected TimeSpan LatestDeadline(TimeSpan now) =>
+        Times.Min(new(Volatile.Read(ref _deadline)), NodeClock.SaturatingAdd(now, _timeout.Duration));
 
     /// <summary>Returns whether the deadline of the latest permit has passed.</summary>
     protected bool IsPastDeadline(TimeSpan now) => now.Ticks >= Volatile.Read(ref _deadline);

@@ -1,8 +1,8 @@
 namespace CretoAkka.Calls;
 
 /// <summary>
-/// The private names and texts of .NET and gRPC that decide whether an error counts for a peer, because no public type
-/// or error code tells the same. A test fails if one of them changes.
+/// The private names and texts of .NET and gRPC on which calls rely, because no public member or error code tells the
+/// same. A test fails if one of them changes.
 /// </summary>
 internal static class PrivateNames
 {
@@ -24,4 +24,6 @@ internal static class PrivateNames
 
     // gRPC gives each local cancellation a cause, except for a disposal.
     public const string DisposedGrpcCallText = "gRPC call disposed.";
+
+    public const string CallbacksOfToken = "_registrations";
 }

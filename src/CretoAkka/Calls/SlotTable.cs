@@ -30,7 +30,7 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
     // The pools are queues, not stacks. A queue has its longest-unused slots at the front, where DropRetired can remove
     // them. Also, a ConcurrentQueue allocates nothing in steady use, whereas a ConcurrentStack allocates on every push.
     private readonly ConcurrentDictionary<Type, ConcurrentQueue<PermitSlot>> _pools = new();
-    private readonly ConcurrentQueue<PermitSlot> _cancelled = [];
+    private readonly ConcurrentQueue<PermitSlot> _abandoned = [];
     private PermitSlot?[] _slots = new PermitSlot?[16];
     private PauseLog? _pauses;
     private bool _hasSwept;
@@ -117,8 +117,13 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
         }
     }
 
-    /// <summary>Lets the sweeps free the place of a cancelled call whose operation is still running.</summary>
-    public void AddCancelled(PermitSlot slot) => _cancelled.Enqueue(slot);
+    /// <summary>Lets the sweeps watch a call that has ended while its operation is still running.</summary>
+    public void AddAbandoned(PermitSlot slot)
+    {
+        _abandoned.Enqueue(slot);
+        if (_closed) // No sweep follows, and Close may have missed the slot.
+            slot.SweepAbandoned(clock.Now);
+    }
 
     /// <summary>Removes a slot that will not be used again.</summary>
     public void Remove(PermitSlot slot)
@@ -164,10 +169,10 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
             else
                 slot.Sweep(now);
         }
-        for (var left = _cancelled.Count; left > 0 && _cancelled.TryDequeue(out var cancelled); left--)
+        for (var left = _abandoned.Count; left > 0 && _abandoned.TryDequeue(out var abandoned); left--)
         {
-            if (cancelled.KeepsPlace(now))
-                _cancelled.Enqueue(cancelled);
+            if (abandoned.SweepAbandoned(now))
+                AddAbandoned(abandoned);
         }
         if (_retiring.Count > 0)
             Retire();
@@ -183,6 +188,8 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
         Interlocked.MemoryBarrierProcessWide();
         foreach (var slot in Volatile.Read(ref _slots))
             slot?.Close();
+        while (_abandoned.TryDequeue(out var abandoned))
+            abandoned.SweepAbandoned(clock.Now);
     }
 
     // Each change at least halves the interval (down to MinTick), so that a slowly shrinking timeout restarts the timer

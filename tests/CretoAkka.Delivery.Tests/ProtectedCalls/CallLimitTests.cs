@@ -8,6 +8,8 @@ namespace CretoAkka.Delivery.Tests.ProtectedCalls;
 [Trait("Decision", "D6")]
 public sealed class CallLimitTests : CallingNode
 {
+    private static readonly CallOptions AtOnce = new() { WaitsForOperation = false };
+
     private const string Setting = "creto.circuit-breaker.max-concurrent-calls";
     private const string Two = Setting + " = 2\n";
 
@@ -167,7 +169,7 @@ public sealed class CallLimitTests : CallingNode
         foreach (var operation in operations)
         {
             using var caller = new CancellationTokenSource();
-            var call = A.Circuits.ExecuteAsync("b", _ => Run(operation, caller), caller.Token);
+            var call = A.Circuits.ExecuteAsync("b", _ => Run(operation, caller), caller.Token, AtOnce);
             caller.Cancel();
             Assert.True(call.IsCanceled);
         }

@@ -19,7 +19,8 @@ public sealed class CallTokenTests()
         bool hasOption, double after, CircuitState state, int timeouts, int neutral)
     {
         using var caller = new CancellationTokenSource();
-        var calls = Enumerable.Range(0, 5).Select(_ => Hang("b", hasOption ? Protocol : null, caller.Token)).ToList();
+        var options = (hasOption ? Protocol : new()) with { WaitsForOperation = false };
+        var calls = Enumerable.Range(0, 5).Select(_ => Hang("b", options, caller.Token)).ToList();
         Pass(after);
 
         await caller.CancelAsync();

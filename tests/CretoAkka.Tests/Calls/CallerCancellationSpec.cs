@@ -82,7 +82,8 @@ public class CallerCancellationSpec : CircuitTestKit
                 Node2, async _ => { await Task.Yield(); return i; }, caller.Token));
         }
         var running = Circuits.ExecuteAsync(Node2, _ => new TaskCompletionSource<int>().Task).AsTask();
-        var cancelled = Circuits.ExecuteAsync(Node2, _ => new TaskCompletionSource<int>().Task, caller.Token).AsTask();
+        var cancelled = Circuits.ExecuteAsync(Node2, new TaskCompletionSource<int>().Task.WaitAsync, caller.Token)
+            .AsTask();
         await caller.CancelAsync();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => cancelled);

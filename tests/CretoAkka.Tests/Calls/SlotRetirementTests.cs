@@ -120,7 +120,8 @@ public class SlotRetirementTests
     {
         var slot = CallSlot<int>.Rent(table);
         Assert.True(_gate.TryAdmit(_clock.Now, Timeout, out var admission));
-        slot.Begin(_gate, admission, _gate.Latency, _clock.Now, new(Timeout, TimeoutSource.Latencies), null, caller);
+        var atOnce = new CallOptions { WaitsForOperation = false };
+        slot.Begin(_gate, admission, _gate.Latency, _clock.Now, new(Timeout, TimeoutSource.Latencies), atOnce, caller);
         return slot;
     }
 }
