@@ -39,7 +39,7 @@ public static class CircuitTelemetry
     /// <summary>Starts the activity of a call.</summary>
     internal static Activity? Call(PeerId peer, CircuitState state)
     {
-        var caller = Activity.Current;
+        var caller = AmbientActivity.Capture();
         try
         {
             return Source.StartActivity("circuit.call", ActivityKind.Client)
@@ -47,7 +47,7 @@ public static class CircuitTelemetry
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            Activity.Current = caller; // A listener threw, perhaps after the activity had begun.
+            caller.Restore(); // A listener threw, perhaps after the activity had begun.
             return null;
         }
     }
@@ -70,12 +70,12 @@ public static class CircuitTelemetry
     {
         if (!Source.HasListeners())
             return;
-        var caller = Activity.Current;
+        var caller = AmbientActivity.Capture();
         var call = Call(rejection.Peer, rejection.State);
         var reason = rejection.IsOverLimit ? "max-concurrent-calls" : rejection.Cause.ToString();
         call?.SetTag("creto.outcome", "Rejected").SetStatus(ActivityStatusCode.Error, reason);
         Stop(call);
-        Activity.Current = caller;
+        caller.Restore();
     }
 
     /// <summary>Records a change of a circuit's state.</summary>
@@ -83,7 +83,7 @@ public static class CircuitTelemetry
     {
         if (!Source.HasListeners())
             return;
-        var caller = Activity.Current;
+        var caller = AmbientActivity.Capture();
         try
         {
             Source.StartActivity("circuit.transition")
@@ -97,6 +97,6 @@ public static class CircuitTelemetry
         {
             // A listener threw. Ignore the exception, because telemetry must not disturb the circuit.
         }
-        Activity.Current = caller;
+        caller.Restore();
     }
 }

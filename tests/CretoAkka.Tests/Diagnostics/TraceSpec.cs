@@ -51,6 +51,33 @@ public sealed class TraceSpec : CircuitTestKit
     }
 
     [Fact]
+    public void Calls_under_an_activity_that_has_stopped_do_not_become_each_others_parents()
+    {
+        using var listener = Listen();
+        var request = new Activity("request").Start();
+        var background = ExecutionContext.Capture()!;
+        request.Stop();
+
+        ExecutionContext.Run(background, _ => CallInBackground(), null);
+
+        Assert.Equal(4, _stopped.Count(call => call.ParentSpanId == request.SpanId));
+
+        void CallInBackground()
+        {
+            for (var i = 0; i < 2; i++)
+            {
+                var answer = new TaskCompletionSource<int>();
+                _ = Circuits.ExecuteAsync(Peer, _ => answer.Task).AsTask();
+                _ = Circuits.ExecuteAsync(Peer, _ => Task.FromResult(1)).AsTask();
+                Assert.Same(request, Activity.Current);
+                SynchronizationContext.SetSynchronizationContext(null); // Lets the call end on this thread.
+                answer.SetResult(1);
+                Assert.Same(request, Activity.Current);
+            }
+        }
+    }
+
+    [Fact]
     public async Task A_refusal_and_a_change_of_state_are_activities()
     {
         using var listener = Listen();
