@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Http.Headers;
 using Akka.Event;
 using CretoAkka.Calls;
 
@@ -13,6 +14,9 @@ namespace CretoAkka.Http;
 /// </remarks>
 internal sealed class RequestJudge(PeerCircuitHandlerOptions options, ILoggingAdapter log)
 {
+    // A shorter Retry-After keeps the early probes, or the peer would be cut off for many times as long as it asked.
+    private static readonly TimeSpan MaxBriefAbsence = TimeSpan.FromSeconds(10);
+
     private int _hasLoggedRedirect;
 
     /// <summary>Returns whether a request has gone on to another host. A redirect changes the request's URI.</summary>
@@ -38,11 +42,7 @@ internal sealed class RequestJudge(PeerCircuitHandlerOptions options, ILoggingAd
             HasTimeoutFloor = true,
             WaitsForOperation = false,
             DisposesLateResult = false, // ClientCalls may still give the response to a caller that has cancelled.
-            IsUnavailable = static end => end is Exception or HttpResponseMessage
-            {
-                StatusCode: HttpStatusCode.BadGateway or HttpStatusCode.ServiceUnavailable
-                    or HttpStatusCode.GatewayTimeout,
-            },
+            IsUnavailable = static end => end is Exception || (end is HttpResponseMessage answer && MayBeBrief(answer)),
             CancellationFailsAfter = failsAfter,
             ClassifyResult = result => result is HttpResponseMessage response && options.IsFailure(response)
                 ? Blame(response.RequestMessage ?? request, uri) // A later handler may have sent a copy.
@@ -52,6 +52,14 @@ internal sealed class RequestJudge(PeerCircuitHandlerOptions options, ILoggingAd
                 ?? (IsFailure(error, isLate: duration >= failsAfter) ? Blame(request, uri, error) : Outcome.Neutral),
         };
     }
+
+    private static bool MayBeBrief(HttpResponseMessage response) =>
+        response.StatusCode is HttpStatusCode.BadGateway or HttpStatusCode.ServiceUnavailable
+            or HttpStatusCode.GatewayTimeout
+        && RetryAfter(response.Headers).GetValueOrDefault() <= MaxBriefAbsence;
+
+    private static TimeSpan? RetryAfter(HttpResponseHeaders headers) =>
+        headers.RetryAfter?.Delta ?? headers.RetryAfter?.Date - (headers.Date ?? TimeProvider.System.GetUtcNow());
 
     // A late exception may be the timeout of another handler, which is then the only sign that the peer hangs.
     private static bool IsFailure(Exception error, bool isLate) =>

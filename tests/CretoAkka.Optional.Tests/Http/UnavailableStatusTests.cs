@@ -11,11 +11,16 @@ public sealed class UnavailableStatusTests
     [InlineData(502, 1)]
     [InlineData(503, 1)]
     [InlineData(504, 1)]
+    [InlineData(503, 1, "10")]
+    [InlineData(503, 30, "11")]
+    [InlineData(503, 1, "Tue, 01 Jan 2030 00:00:10 GMT")]
+    [InlineData(503, 30, "Tue, 01 Jan 2030 00:00:11 GMT")]
+    [InlineData(503, 1, "soon")]
     public async Task In_each_outage_only_the_statuses_of_an_absent_server_earn_an_early_probe(
-        int status, int secondsOpen)
+        int status, int secondsOpen, string? retryAfter = null)
     {
         using var network = new VirtualNetwork { Seed = 1 };
-        using var proxy = new Proxy();
+        using var proxy = new Proxy(retryAfter);
         using var http = new HttpClient(new PeerCircuitHandler(network.Start("a").Circuits) { InnerHandler = proxy });
         var address = new Uri("http://127.0.0.1:1/work");
         for (var outage = 0; outage < 2; outage++)
@@ -33,12 +38,17 @@ public sealed class UnavailableStatusTests
         }
     }
 
-    private sealed class Proxy : HttpMessageHandler
+    private sealed class Proxy(string? retryAfter) : HttpMessageHandler
     {
         public HttpStatusCode Status { get; set; }
 
         protected override Task<HttpResponseMessage> SendAsync(
-            HttpRequestMessage request, CancellationToken cancellationToken) =>
-            Task.FromResult(new HttpResponseMessage(Status));
+            HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var response = new HttpResponseMessage(Status) { Headers = { Date = new(2030, 1, 1, 0, 0, 0, default) } };
+            if (retryAfter is not null)
+                response.Headers.TryAddWithoutValidation("Retry-After", retryAfter);
+            return Task.FromResult(response);
+        }
     }
 }
