@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
-using CretoAkka.AkkaInternals;
 using CretoAkka.Calls;
 using CretoAkka.Gates;
 using CretoAkka.Gates.Calls;
@@ -13,7 +12,7 @@ namespace CretoAkka;
 /// </content>
 public sealed partial class PeerCircuits
 {
-    private long _checkActors;
+    private readonly CheckActors _checkActors;
 
     /// <summary>Runs the requests of HTTP and gRPC clients.</summary>
     internal ClientCalls Clients { get; }
@@ -267,10 +266,10 @@ public sealed partial class PeerCircuits
     /// <c>session.probe-interval</c> while the circuit is not closed. A peer whose check returns false stays cut off.
     /// A check that throws or takes longer than <c>session.min-timeout</c> fails too, but a successful call silences
     /// it. Setting a check again replaces only the function, and keeps the schedule and the earlier results. Checking
-    /// stops when the peer is removed.
+    /// stops when the peer is removed. A check starts on a thread that only checks use, so it may block there.
     /// </remarks>
     /// <param name="peer">The peer to check. It is added if it is unknown.</param>
-    /// <param name="check">Checks whether the peer is alive. It must not block. Pass null to stop checking.</param>
+    /// <param name="check">Checks whether the peer is alive. Pass null to stop checking.</param>
     /// <exception cref="ArgumentException">The peer has a session, so the library already pings it.</exception>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
     /// <example>
@@ -318,24 +317,9 @@ public sealed partial class PeerCircuits
             running.Begin = check;
             return;
         }
-        var actor = check is null ? null : TryCreateCheckActor(gate);
+        var actor = check is null ? null : _checkActors.TryCreate(HealthCheckActor.Props(gate, _peers, _calls));
         gate.Peer.HealthCheck = actor is null ? null : new(check!, actor);
         actor?.Tell(new HealthCheckActor.Begin(), ActorRefs.NoSender);
-    }
-
-    // A check may block, so its actor does not run beside remoting.
-    private IActorRef? TryCreateCheckActor(CircuitGate gate)
-    {
-        try
-        {
-            return ActorCreation.Create(
-                Supervisor, HealthCheckActor.Props(gate, _peers, _calls),
-                FormattableString.Invariant($"check-{Interlocked.Increment(ref _checkActors)}"));
-        }
-        catch (InvalidOperationException)
-        {
-            return null; // The node stops.
-        }
     }
 
     // Thrown to the caller at once: a missing operation is the caller's mistake, not a failure of the peer.

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using CretoAkka.AkkaInternals;
 using CretoAkka.Configuration;
@@ -11,6 +12,8 @@ public sealed class CheckIsolationTests : IAsyncLifetime
     private readonly ActorSystem _system = ActorSystem.Create("node", CretoConfiguration.Reference.WithText("""
         akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = local }
         creto.session { keep-alive = 20ms, probe-interval = 20ms }
+        circuit-dispatcher { type = ForkJoinDispatcher, dedicated-thread-pool.thread-count = 2 }
+        akka.actor.deployment."/creto/*".dispatcher = circuit-dispatcher
         """, "node.conf").ToConfig());
 
     private PeerCircuits Circuits => PeerCircuits.Get(_system);
@@ -33,6 +36,32 @@ public sealed class CheckIsolationTests : IAsyncLifetime
         {
             released.SetResult();
         }
+    }
+
+    [Fact]
+    public async Task Checks_that_block_take_at_most_32_threads_and_none_of_the_pool_or_of_the_circuits()
+    {
+        var (threads, released) = (new ConcurrentDictionary<Thread, bool>(), new TaskCompletionSource());
+        var runs = 0;
+        for (var shard = 0; shard < 40; shard++)
+            Circuits.SetHealthCheck($"shard-{shard}", _ =>
+            {
+                var thread = Thread.CurrentThread;
+                threads[thread] = thread is { IsThreadPoolThread: false, IsBackground: true };
+                Interlocked.Increment(ref runs);
+                return Task.FromResult(Block(new(), released.Task));
+            });
+        try
+        {
+            await Await.ThatAsync(() => threads.Count >= 32, "32 checks block");
+        }
+        finally
+        {
+            released.SetResult();
+        }
+
+        await Await.ThatAsync(() => Volatile.Read(ref runs) > 200, "all checks run");
+        Assert.Equal(Enumerable.Repeat(true, 32), threads.Values);
     }
 
     [Fact]

@@ -9,11 +9,12 @@ public sealed class DispatcherTests : RemoteNetworkTest
     private const string Default = "akka.actor.default-dispatcher";
     private const string OfRemoting = "akka.remote.default-remote-dispatcher";
     private const string Internal = "akka.actor.internal-dispatcher";
+    private const string OfChecks = "akka.actor.creto-check-dispatcher";
 
     [Theory]
-    [InlineData("", OfRemoting, Default)]
-    [InlineData($"akka.actor.deployment.\"/creto/*\".dispatcher = {Internal}", Internal, Internal)]
-    [InlineData("akka.actor.provider = local", Default, Default)]
+    [InlineData("", OfRemoting, OfChecks)]
+    [InlineData($"akka.actor.deployment.\"/creto/*\".dispatcher = {Internal}", Internal, OfChecks)]
+    [InlineData("akka.actor.provider = local", Default, OfChecks)]
     [InlineData("akka.scheduler.implementation = \"Akka.TestKit.TestScheduler, Akka.TestKit\"", Default, Default)]
     public void The_actors_run_beside_remoting_unless_they_are_deployed_or_run_health_checks(
         string hocon, string ofCircuits, string ofChecks)
@@ -21,7 +22,7 @@ public sealed class DispatcherTests : RemoteNetworkTest
         var circuits = Node("a", more: hocon).Circuits;
         circuits.SetHealthCheck("b", static _ => Task.FromResult(true));
 
-        var actors = LiveActor.Descendants(circuits.Supervisor)
+        var actors = LiveActor.Descendants(circuits.Supervisor).Where(child => child.Actor.Path.Name != "checks")
             .ToLookup(child => child.Actor.Path.Name == "check-1", child => child.Dispatcher);
 
         Assert.Equal([ofChecks], actors[true]);
