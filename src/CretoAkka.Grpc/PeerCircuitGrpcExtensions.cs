@@ -1,4 +1,3 @@
-using Grpc.Core.Interceptors;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace CretoAkka.Grpc;
@@ -22,11 +21,8 @@ public static class PeerCircuitGrpcExtensions
         ArgumentException.ThrowIfNullOrEmpty(peer.Value, nameof(peer));
         var options = new PeerCircuitInterceptorOptions();
         configure?.Invoke(options);
-        return builder.AddInterceptor(services => HostCircuits.Of(services) is { } circuits
-            ? new PeerCircuitInterceptor(circuits, peer, options)
-            : new PassThrough());
+        HostStart.AddTo(builder.Services);
+        return builder.AddInterceptor(
+            services => new HostInterceptor(services.GetRequiredService<HostCircuits>(), peer, options));
     }
-
-    // For a client that is first used while its host stops.
-    private sealed class PassThrough : Interceptor;
 }

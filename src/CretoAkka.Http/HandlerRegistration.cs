@@ -13,21 +13,21 @@ namespace CretoAkka.Http;
 /// <param name="clientName">The name of the client, or null if the handler is in the defaults of all clients.</param>
 internal sealed class HandlerRegistration(PeerCircuitHandlerOptions options, string? clientName)
 {
-    // The circuits to which the listed peers have been added. A later handler must not bring back a removed peer.
-    private readonly ConditionalWeakTable<PeerCircuits, object> _listedIn = [];
+    // The hosts to which the listed peers have been added. A later handler must not bring back a removed peer.
+    private readonly ConditionalWeakTable<HostCircuits, object> _listedIn = [];
 
     /// <summary>Adds a handler to the handlers of a client.</summary>
     public void AddHandler(HttpMessageHandlerBuilder client)
     {
-        if (HostCircuits.Of(client.Services) is not { Clients.IsClosed: false } circuits)
-            return;
-        var clients = client.Services.GetRequiredService<CheckClients>();
-        client.AdditionalHandlers.Add(new PeerCircuitHandler(circuits, options, ChecksOf(client.Name)));
-        if (_listedIn.TryAdd(circuits, this))
-            ChecksOf(clientName)?.WatchListedPeers();
+        var host = client.Services.GetRequiredService<HostCircuits>();
+        var (clients, name) = (client.Services.GetRequiredService<CheckClients>(), client.Name);
+        client.AdditionalHandlers.Add(new PeerCircuitHandler(host, options, circuits => ChecksOf(circuits, name)));
+        if (_listedIn.TryAdd(host, this))
+            host.WhenFound(circuits => ChecksOf(circuits, clientName)?.WatchListedPeers());
 
-        HttpHealthChecks? ChecksOf(string? name) => options.HealthCheckPath is null
-            ? null
-            : new(circuits, options, () => clients.Create(name ?? Options.DefaultName));
+        HttpHealthChecks? ChecksOf(PeerCircuits circuits, string? name) =>
+            options.HealthCheckPath is null || circuits.Clients.IsClosed
+                ? null
+                : new(circuits, options, () => clients.Create(name ?? Options.DefaultName));
     }
 }

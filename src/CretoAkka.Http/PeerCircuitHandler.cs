@@ -29,11 +29,10 @@ public sealed class PeerCircuitHandler : DelegatingHandler
     // Where a peer has redirected a request. A retry handler then sends the request to that address.
     private static readonly HttpRequestOptionsKey<(PeerId Peer, Uri? To)> Redirect = new("CretoAkka.Redirect");
 
-    private readonly PeerCircuits _circuits;
     private readonly PeerCircuitHandlerOptions _options;
-    private readonly RequestJudge _judge;
-    private readonly HttpHealthChecks? _checks;
-    private readonly bool _ownsChecks;
+    private readonly Func<Protection?> _findProtection;
+    private readonly HttpHealthChecks? _ownChecks;
+    private Protection? _protection;
 
     /// <summary>Creates a handler. Its health checks end when it is disposed.</summary>
     /// <param name="circuits">The circuits of this node.</param>
@@ -43,19 +42,26 @@ public sealed class PeerCircuitHandler : DelegatingHandler
     public PeerCircuitHandler(PeerCircuits circuits, PeerCircuitHandlerOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(circuits);
-        _circuits = circuits;
         _options = (options ?? new()).Validate(nameof(options));
-        _ownsChecks = true;
-        _judge = new(_options, circuits.Clients.Log);
         if (_options.HealthCheckPath is not null)
-            _checks = new(circuits, _options, () => new HttpMessageInvoker(this, disposeHandler: false));
-        _checks?.WatchListedPeers();
+            _ownChecks = new(circuits, _options, () => new HttpMessageInvoker(this, disposeHandler: false));
+        _findProtection = () => new(circuits, new(_options, circuits.Clients.Log), _ownChecks);
+        _ownChecks?.WatchListedPeers();
     }
 
     // For IHttpClientFactory, which replaces its handlers every few minutes. The health checks must outlive each
     // handler, so this handler does not stop them when it is disposed.
-    internal PeerCircuitHandler(PeerCircuits circuits, PeerCircuitHandlerOptions options, HttpHealthChecks? checks) =>
-        (_circuits, _options, _checks, _judge) = (circuits, options, checks, new(options, circuits.Clients.Log));
+    internal PeerCircuitHandler(
+        HostCircuits host, PeerCircuitHandlerOptions options, Func<PeerCircuits, HttpHealthChecks?> checksOf)
+    {
+        _options = options;
+        _findProtection = () => host.ForRequest() is { } circuits
+            ? new(circuits, new(options, circuits.Clients.Log), checksOf(circuits))
+            : null;
+    }
+
+    // Null while the host has no circuits.
+    private Protection? Current => _protection ??= _findProtection();
 
     /// <inheritdoc/>
     protected override Task<HttpResponseMessage> SendAsync(
@@ -70,8 +76,8 @@ public sealed class PeerCircuitHandler : DelegatingHandler
     /// <inheritdoc/>
     protected override void Dispose(bool disposing)
     {
-        if (disposing && _ownsChecks)
-            _checks?.Stop();
+        if (disposing)
+            _ownChecks?.Stop();
         base.Dispose(disposing);
     }
 
@@ -86,25 +92,27 @@ public sealed class PeerCircuitHandler : DelegatingHandler
         CancellationToken caller)
     {
         ArgumentNullException.ThrowIfNull(request);
-        if (request.RequestUri is not { IsAbsoluteUri: true } uri || HasTwinInside())
+        if (request.RequestUri is not { IsAbsoluteUri: true } uri
+            || Current is not var (circuits, judge, checks) || HasTwinInside(circuits))
             return await send(request, caller).ConfigureAwait(false);
-        PeerHeader.Write(request, _circuits.Self);
+        PeerHeader.Write(request, circuits.Self);
         if (HttpCheckRun.Of(request) is { } check)
             return await check.SendAsync(request, sent => send(sent, caller), caller).ConfigureAwait(false);
 
-        var (peer, endpoint) = (_options.PeerOf(request), _checks?.EndpointOf(request));
-        if (IsIntercepted(request))
+        var (peer, endpoint) = (_options.PeerOf(request), checks?.EndpointOf(request));
+        // The content type tells a gRPC call from other requests in its flow, such as one for a token.
+        if (circuits.Clients.IsIntercepted && CallStyle.Of(request).IsGrpc)
         {
-            _checks?.WarnIfUnchecked(peer);
+            checks?.WarnIfUnchecked(peer);
             return await send(request, caller).ConfigureAwait(false);
         }
-        _circuits.Clients.CheckName(peer, uri);
+        circuits.Clients.CheckName(peer, uri);
         try
         {
             if (request.Options.TryGetValue(Redirect, out var earlier) && earlier == (peer, uri))
                 return await send(request, caller).ConfigureAwait(false);
-            var call = _circuits.Clients.RunAsync(
-                peer, SendAdmitted, _judge.OptionsOf(request, uri), Translate, caller);
+            var call = circuits.Clients.RunAsync(
+                peer, SendAdmitted, judge.OptionsOf(request, uri), Translate, caller);
             endpoint?.Owner.Watch(peer, endpoint); // A refused request may show a new address too.
             return await call.ConfigureAwait(false);
         }
@@ -121,19 +129,17 @@ public sealed class PeerCircuitHandler : DelegatingHandler
         }
     }
 
-    // The content type tells the gRPC call from other requests in its flow, such as one for a token.
-    private bool IsIntercepted(HttpRequestMessage request) =>
-        _circuits.Clients.IsIntercepted && CallStyle.Of(request).IsGrpc;
-
     // A request must count once. The factory puts a client's own handlers inside those of the defaults, so the inner
     // handler has the options that were meant for this client.
-    private bool HasTwinInside()
+    private bool HasTwinInside(PeerCircuits circuits)
     {
         for (var inner = InnerHandler; inner is DelegatingHandler next; inner = next.InnerHandler)
         {
-            if (next is PeerCircuitHandler twin && twin._circuits == _circuits)
+            if (next is PeerCircuitHandler twin && twin.Current?.Circuits == circuits)
                 return true;
         }
         return false;
     }
+
+    private sealed record Protection(PeerCircuits Circuits, RequestJudge Judge, HttpHealthChecks? Checks);
 }

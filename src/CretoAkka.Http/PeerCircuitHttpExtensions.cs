@@ -33,6 +33,7 @@ public static class PeerCircuitHttpExtensions
         var options = new PeerCircuitHandlerOptions();
         configure?.Invoke(options);
         options.Validate(nameof(configure));
+        HostStart.AddTo(builder.Services);
         builder.Services.TryAddSingleton(services => new CheckClients(services, builder.Services));
         if (!builder.Services.Any(static service => service.ImplementationType == typeof(CheckLogFilter)))
             builder.Services.Insert(0, ServiceDescriptor.Singleton<IHttpMessageHandlerBuilderFilter, CheckLogFilter>());

@@ -61,7 +61,9 @@ public sealed class PackageContentTests(PackageFeed feed)
         Assert.Equal(["Akka", "Akka.Remote", "CretoAkka.Core", "Google.Protobuf"], Dependencies("CretoAkka"));
         Assert.Empty(Dependencies("CretoAkka.Core"));
         Assert.Equal(["Akka.Remote"], Dependencies("CretoAkka.Sockets"));
-        Assert.Equal(["CretoAkka", "Grpc.Net.ClientFactory"], Dependencies("CretoAkka.Grpc"));
+        Assert.Equal(
+            ["CretoAkka", "Grpc.Net.ClientFactory", "Microsoft.Extensions.Hosting.Abstractions"],
+            Dependencies("CretoAkka.Grpc"));
         Assert.Equal(
             [
                 "Akka.Hosting",

@@ -1,0 +1,120 @@
+using Akka.Actor;
+using Akka.Hosting;
+using CretoAkka.Grpc;
+using CretoAkka.Grpc.Tests;
+using CretoAkka.Hosting;
+using Grpc.Core;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace CretoAkka.Http.Tests;
+
+/// <summary>Clients that a host needs before it has an actor system. Every request gets status 503.</summary>
+public sealed class EarlyClientTests
+{
+    private static readonly Uri Address = new("http://127.0.0.1:1/");
+
+    private readonly HostApplicationBuilder _builder = Host.CreateEmptyApplicationBuilder(new());
+
+    public EarlyClientTests() => _builder.Services
+        .ConfigureHttpClientDefaults(all => all.RemoveAllLoggers().ConfigurePrimaryHttpMessageHandler(
+            () => new FuncHandler((_, _) => Task.FromResult(
+                new HttpResponseMessage(System.Net.HttpStatusCode.ServiceUnavailable) { Version = new(2, 0) }))))
+        .AddHttpClient("early").AddPeerCircuitHandler(options => options.PeerOf = _ => "service");
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_request_that_the_actor_system_needs_passes_and_its_client_is_protected_later(bool isGrpc)
+    {
+        Func<Task> send = null!;
+        _builder.Services.AddGrpcClient<Echo.EchoClient>(client => client.Address = Address)
+            .AddPeerCircuitInterceptor("service");
+        _builder.Services.AddAkka("node", (akka, services) =>
+        {
+            send = isGrpc ? GrpcOf(services) : HttpOf(services);
+            Task.Run(send).Wait();
+            akka.ConfigureLoggers(loggers => loggers.ClearLoggers()).WithCircuitBreakers();
+        });
+        using var host = _builder.Build();
+
+        await Task.Run(() => host.StartAsync()).WaitAsync(Await.Limit);
+        await send();
+
+        Assert.Equal(1, Failures(host));
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_logger_may_create_a_client_whose_listed_peers_are_added_when_the_host_starts()
+    {
+        _builder.Services.AddHttpClient("logs").AddPeerCircuitHandler(options =>
+        {
+            options.HealthCheckPath = "/health";
+            options.Peers.Add(Address);
+        });
+        _builder.Services.AddSingleton<ILoggerProvider, HttpLogger>();
+        _builder.Services.AddAkka(
+            "node", akka => akka.ConfigureLoggers(all => all.ClearLoggers().AddLoggerFactory()).WithCircuitBreakers());
+        using var host = _builder.Build();
+
+        await host.StartAsync();
+
+        Assert.NotNull(CircuitsOf(host).FindPeer(Address.Authority));
+        await host.StopAsync();
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_actor_system_that_nothing_else_needs_is_found_whether_the_host_starts_or_not(bool starts)
+    {
+        _builder.Services.AddSingleton(services =>
+        {
+            Task.Run(HttpOf(services)).Wait();
+            return ActorSystem.Create("node", "akka.loglevel = OFF");
+        });
+        using var host = _builder.Build();
+        if (starts)
+            await host.StartAsync();
+        else
+            await HttpOf(host.Services)();
+
+        await Await.ThatAsync(
+            async () =>
+            {
+                await HttpOf(host.Services)();
+                return Failures(host) > 0;
+            },
+            "a request is protected",
+            Await.Limit);
+    }
+
+    private static PeerCircuits CircuitsOf(IHost host) =>
+        PeerCircuits.Get(host.Services.GetRequiredService<ActorSystem>());
+
+    private static long Failures(IHost host) => CircuitsOf(host).GetStats("service").Failures;
+
+    private static Func<Task> HttpOf(IServiceProvider services)
+    {
+        var http = services.GetRequiredService<IHttpClientFactory>().CreateClient("early");
+        return () => http.GetAsync(Address);
+    }
+
+    private static Func<Task> GrpcOf(IServiceProvider services)
+    {
+        var echo = services.GetRequiredService<Echo.EchoClient>();
+        return () => Assert.ThrowsAsync<RpcException>(() => echo.OnceAsync(new()).ResponseAsync);
+    }
+
+    private sealed class HttpLogger(IHttpClientFactory clients) : ILoggerProvider
+    {
+        private readonly HttpClient _http = clients.CreateClient("logs");
+
+        public ILogger CreateLogger(string categoryName) => NullLogger.Instance;
+
+        public void Dispose() => _http.Dispose();
+    }
+}
