@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Event;
-using CretoAkka.Peers;
 
 namespace CretoAkka;
 

@@ -9,12 +9,12 @@ namespace CretoAkka.Calls;
 internal readonly struct CallTrace
 {
     private readonly Activity? _own;
-    private readonly AmbientActivity _caller;
+    private readonly AmbientActivity? _caller;
 
-    private CallTrace(Activity? own, AmbientActivity caller) => (_own, _caller) = (own, caller);
+    private CallTrace(Activity? own, AmbientActivity? caller) => (_own, _caller) = (own, caller);
 
     /// <summary>Whether there is no trace.</summary>
-    public bool IsNone => _own is null && _caller.Activity is null;
+    public bool IsNone => _own is null && _caller is null;
 
     /// <summary>
     /// Starts the activity of a call. That activity is this thread's current activity until <see cref="Leave"/>.
@@ -34,7 +34,7 @@ internal readonly struct CallTrace
     public void Leave()
     {
         if (_own is not null)
-            _caller.Restore();
+            AmbientActivity.Restore(_caller);
     }
 
     /// <summary>
@@ -42,7 +42,7 @@ internal readonly struct CallTrace
     /// </summary>
     public CompletionReply End(PermitSlot slot, Outcome outcome, FailureCause cause, TimeSpan now)
     {
-        var (before, activity) = (AmbientActivity.Capture(), _own ?? _caller.Activity);
+        var (before, activity) = (AmbientActivity.Capture(), _own ?? _caller?.Activity);
         if (activity is { IsStopped: false })
             Activity.Current = activity; // Latency observers read the current activity.
         try
@@ -56,7 +56,7 @@ internal readonly struct CallTrace
         finally
         {
             CircuitTelemetry.Stop(_own);
-            before.Restore();
+            AmbientActivity.Restore(before);
         }
     }
 }

@@ -26,7 +26,10 @@ internal sealed class CheckExecutor(string id, int maxThreads) : ExecutorService
             if (_queue.IsAddingCompleted)
                 throw new RejectedExecutionException($"{Id} has been shut down.");
             if (Interlocked.Increment(ref _unfinished) > _threads && _threads < maxThreads)
-                new Thread(Work) { IsBackground = true, Name = $"creto-check-{++_threads}" }.UnsafeStart();
+            {
+                new Thread(Work) { IsBackground = true, Name = "creto-check" }.UnsafeStart();
+                _threads++;
+            }
             _queue.Add(run);
         }
     }

@@ -34,7 +34,9 @@ internal abstract class PermitSlot(SlotTable table)
     private long _word;
     private long _deadline;
     private TimeSpan _startedAt;
-    private CallTimeout _timeout;
+    private TimeSpan _timeout;
+    private TimeSpan _dueAfter;
+    private TimeoutSource _source;
     private TimeSpan _adaptive;
     private CallTiming _timing;
     private Admission _admission;
@@ -70,7 +72,7 @@ internal abstract class PermitSlot(SlotTable table)
     public bool IsCheck => _samples is null;
 
     /// <summary>How long the permit is valid, and why.</summary>
-    public CallTimeout Timeout => _timeout;
+    public CallTimeout Timeout => new(_timeout, _source);
 
     /// <summary>
     /// When the permit started. If the permit's duration is not measured, this is the time of the last sweep before its
@@ -104,7 +106,7 @@ internal abstract class PermitSlot(SlotTable table)
 
     /// <summary>The timeout of the running permit, before it was lengthened for a call to a closed circuit.</summary>
     protected TimeSpan BareTimeout =>
-        _admission.Counter is not null && IsAdaptive ? Times.Min(_adaptive, _timeout.Duration) : _timeout.Duration;
+        _admission.Counter is not null && IsAdaptive ? Times.Min(_adaptive, _timeout) : _timeout;
 
     /// <summary>The trace of the call. Set before the permit starts.</summary>
     protected CallTrace Trace { get; set; }
@@ -126,7 +128,7 @@ internal abstract class PermitSlot(SlotTable table)
 
     private bool IsProbeOrCheck => _admission.Counter is null || IsCheck;
 
-    private TimeSpan FirstDeadline => NodeClock.SaturatingAdd(_startedAt, _timeout.Duration);
+    private TimeSpan FirstDeadline => NodeClock.SaturatingAdd(_startedAt, _timeout);
 
     /// <summary>
     /// Starts a new permit in this slot, and returns its version. Only the thread that rented the slot may call this
@@ -157,7 +159,6 @@ internal abstract class PermitSlot(SlotTable table)
         CallTimeout timeout,
         bool isTimed = false)
     {
-        table.Expect(timeout.DueAfter);
         // Write the references only if they have changed, because each write of a reference costs a GC write barrier.
         // Comparing the admission's counter is enough for both Gate and _admission, because each generation of each
         // gate has its own counter.
@@ -168,8 +169,9 @@ internal abstract class PermitSlot(SlotTable table)
         }
         if (!ReferenceEquals(_samples, samples))
             _samples = samples;
-        _timeout = timeout;
-        _adaptive = samples is null ? _timeout.Duration : samples.Timeout;
+        (_timeout, _source, _dueAfter) = (timeout.Duration, timeout.Source, timeout.DueAfter);
+        table.Expect(_dueAfter);
+        _adaptive = samples is null ? _timeout : samples.Timeout;
         _pause = PauseEffect.None;
         IsUnanswered = IsRefusedInside = false;
         var isSample = samples is not null && samples.Chooses(_samplingSequence += SamplingStep);
@@ -270,7 +272,7 @@ internal abstract class PermitSlot(SlotTable table)
         {
             _pause = PauseEffect.Extended;
             (_seen, _seenSince) = (word, now);
-            Volatile.Write(ref _deadline, NodeClock.SaturatingAdd(now, _timeout.Duration).Ticks);
+            Volatile.Write(ref _deadline, NodeClock.SaturatingAdd(now, _timeout).Ticks);
         }
         if (_pause == PauseEffect.Extended && !IsProbeOrCheck && (isDebugging || Gate.Calls.Excuse.TryExcuse(now)))
         {
@@ -314,7 +316,7 @@ internal abstract class PermitSlot(SlotTable table)
 
     /// <summary>Returns the deadline of the latest permit. One that has none yet gets its whole timeout.</summary>
     protected TimeSpan LatestDeadline(TimeSpan now) =>
-        Times.Min(new(Volatile.Read(ref _deadline)), NodeClock.SaturatingAdd(now, _timeout.Duration));
+        Times.Min(new(Volatile.Read(ref _deadline)), NodeClock.SaturatingAdd(now, _timeout));
 
     /// <summary>Returns whether the deadline of the latest permit has passed.</summary>
     protected bool IsPastDeadline(TimeSpan now) => now.Ticks >= Volatile.Read(ref _deadline);
@@ -323,20 +325,19 @@ internal abstract class PermitSlot(SlotTable table)
     protected void StartDeadline()
     {
         if (_timing == CallTiming.Untimed)
-            Volatile.Write(ref _deadline, NodeClock.SaturatingAdd(Gate.Now, _timeout.Duration).Ticks);
+            Volatile.Write(ref _deadline, NodeClock.SaturatingAdd(Gate.Now, _timeout).Ticks);
     }
 
     /// <summary>Reports a timeout to the gate. Called after a sweep has ended the permit at its deadline.</summary>
     protected virtual void Expire()
     {
         if (IsOrdinary)
-            Gate.Calls.Overdue.OnMiss(_timeout.DueAfter, FirstDeadline);
+            Gate.Calls.Overdue.OnMiss(_dueAfter, FirstDeadline);
         Report(ClassifyTimeout(), FailureCause.Timeout, FirstDeadline);
     }
 
     /// <summary>Returns whether the call has run for longer than its answer was expected to take.</summary>
-    protected bool IsOverdue(TimeSpan now) =>
-        _timeout.DueAfter < _timeout.Duration && now - _startedAt >= _timeout.DueAfter;
+    protected bool IsOverdue(TimeSpan now) => _dueAfter < _timeout && now - _startedAt >= _dueAfter;
 
     /// <summary>Reports that the caller's own deadline has ended the call. Returns whether that counts.</summary>
     protected bool TryReportDeadline(TimeSpan allowed)
@@ -414,19 +415,18 @@ internal abstract class PermitSlot(SlotTable table)
         var latency = now - _startedAt;
         // A probe has no counter. It is left out, because its latency includes the rest of the outage.
         var isSlow = latency >= _adaptive && _admission.Counter is not null && IsAdaptive;
-        var isCutOff = isSlow && latency >= _timeout.Duration
-            && _timeout.Duration < Gate.Peer.Settings.AdaptiveTimeout?.BaseTimeout;
+        var isCutOff = isSlow && latency >= _timeout && _timeout < Gate.Peer.Settings.AdaptiveTimeout?.BaseTimeout;
         // One very slow answer must not delay the detection of a hang for an hour, so it counts only until it was due.
         if (isAnswer)
-            samples.Calls.OnAnswer(isSlow ? Times.Min(latency, _timeout.DueAfter) : TimeSpan.Zero, now);
+            samples.Calls.OnAnswer(isSlow ? Times.Min(latency, _dueAfter) : TimeSpan.Zero, now);
         else
-            samples.Calls.OnFailure(isCutOff ? _timeout.Duration : TimeSpan.Zero);
+            samples.Calls.OnFailure(isCutOff ? _timeout : TimeSpan.Zero);
     }
 
     // The answer is never seen. Unless the adaptive timeout grows, a peer that has become slower would look hung.
     private void MeasureGivenUp(LatencyRecorder samples)
     {
-        samples.Calls.OnFailure(_timeout.DueAfter);
+        samples.Calls.OnFailure(_dueAfter);
         if (_timing == CallTiming.Sampled)
             samples.Keep(BareTimeout);
     }
@@ -435,13 +435,13 @@ internal abstract class PermitSlot(SlotTable table)
 
     // A call is overdue a fixed time before its deadline, so a pause of this process postpones both.
     private bool IsNewlyOverdue(long word, TimeSpan now) =>
-        word != _overdue && _timeout.Duration - _timeout.DueAfter is { Ticks: > 0 } rest
+        word != _overdue && _timeout - _dueAfter is { Ticks: > 0 } rest
         && HasRunOut(word, NodeClock.SaturatingAdd(now, rest));
 
     // The word is unlocked before the gate is told, because the end of the call must not wait for the gate's lock.
     private void ReportOverdue(long word)
     {
-        var (gate, admission, startedAt, allowed) = (Gate, _admission, _startedAt, _timeout.DueAfter);
+        var (gate, admission, startedAt, allowed) = (Gate, _admission, _startedAt, _dueAfter);
         var isExcused = _pause == PauseEffect.Excused;
         _overdue = word;
         Volatile.Write(ref _word, word);
@@ -458,7 +458,7 @@ internal abstract class PermitSlot(SlotTable table)
             return false;
         if (word != _seen)
             (_seen, _seenSince) = (word, Gate.Now);
-        return now >= NodeClock.SaturatingAdd(_seenSince, _timeout.Duration);
+        return now >= NodeClock.SaturatingAdd(_seenSince, _timeout);
     }
 
     private static long Word(long version) => (version << VersionShift) | Running;

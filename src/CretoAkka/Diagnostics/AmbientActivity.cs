@@ -3,22 +3,22 @@ using System.Diagnostics;
 namespace CretoAkka.Diagnostics;
 
 /// <summary>The current activity of a flow, saved so that it can be made current again.</summary>
-internal readonly struct AmbientActivity(Activity? activity, ExecutionContext? flow)
+internal sealed record AmbientActivity(Activity Activity, ExecutionContext? Flow)
 {
-    public Activity? Activity => activity;
-
-    public static AmbientActivity Capture() => new(Activity.Current, ExecutionContext.Capture());
+    /// <summary>Saves the current activity. Returns null if there is none.</summary>
+    public static AmbientActivity? Capture() =>
+        Activity.Current is { } current ? new(current, ExecutionContext.Capture()) : null;
 
     /// <remarks>.NET refuses to make a stopped activity current. Only its execution context brings it back.</remarks>
-    public void Restore()
+    public static void Restore(AmbientActivity? saved)
     {
-        if (activity is not { IsStopped: true })
-            Activity.Current = activity;
-        if (Activity.Current == activity)
+        if (saved is not { Activity.IsStopped: true })
+            Activity.Current = saved?.Activity;
+        if (saved is null || Activity.Current == saved.Activity)
             return;
-        if (flow is null)
+        if (saved.Flow is null)
             Activity.Current = null;
         else
-            ExecutionContext.Restore(flow);
+            ExecutionContext.Restore(saved.Flow);
     }
 }

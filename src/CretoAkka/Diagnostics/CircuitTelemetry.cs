@@ -47,7 +47,7 @@ public static class CircuitTelemetry
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            caller.Restore(); // A listener threw, perhaps after the activity had begun.
+            AmbientActivity.Restore(caller); // A listener threw, perhaps after the activity had begun.
             return null;
         }
     }
@@ -75,7 +75,7 @@ public static class CircuitTelemetry
         var reason = rejection.IsOverLimit ? "max-concurrent-calls" : rejection.Cause.ToString();
         call?.SetTag("creto.outcome", "Rejected").SetStatus(ActivityStatusCode.Error, reason);
         Stop(call);
-        caller.Restore();
+        AmbientActivity.Restore(caller);
     }
 
     /// <summary>Records a change of a circuit's state.</summary>
@@ -97,6 +97,6 @@ public static class CircuitTelemetry
         {
             // A listener threw. Ignore the exception, because telemetry must not disturb the circuit.
         }
-        caller.Restore();
+        AmbientActivity.Restore(caller);
     }
 }

@@ -59,7 +59,8 @@ public sealed class OperationEndTests : CallingNode
     [Fact]
     public async Task The_caller_also_waits_until_a_late_result_is_disposed()
     {
-        var (call, reader) = (Begin(Token.Registered, 1, new() { DisposesLateResult = true }), new Reader());
+        var call = Begin(Token.Registered, 1, new() { DisposesLateResult = true });
+        var reader = new Reader();
         Pass(2);
 
         _operation.SetResult(reader);

@@ -93,7 +93,7 @@ public sealed class ShortDeadlineTests : IDisposable
             var options = new CallOptions(
                 deadline: TimeProvider.System.GetUtcNow().UtcDateTime.AddSeconds(deadline),
                 cancellationToken: new CancellationTokenSource(TimeSpan.FromSeconds(cancelAfter), _node.Time).Token);
-            _interceptor.AsyncUnaryCall<string, string>("", new(Echo, null, options), (_, _) => new(
+            _ = _interceptor.AsyncUnaryCall<string, string>("", new(Echo, null, options), (_, _) => new(
                 Serve(latency, deadline), Task.FromResult(new Metadata()), () => default, () => [], () => { }));
         }
     }

@@ -12,7 +12,7 @@ internal readonly record struct CallTimeout(TimeSpan Duration, TimeoutSource Sou
     private const string Section = "creto.circuit-breaker.";
 
     /// <summary>When the call becomes overdue. Equal to <see cref="Duration"/> if the call never does.</summary>
-    public TimeSpan DueAfter { get; private init; } = Duration;
+    public TimeSpan DueAfter => DueMillis == 0 ? Duration : new(DueMillis * TimeSpan.TicksPerMillisecond);
 
     /// <summary>Whether the timeout comes from the call's options or from <c>call-timeout</c>.</summary>
     public bool IsFixed => Source is TimeoutSource.Options or TimeoutSource.CallTimeout;
@@ -30,24 +30,15 @@ internal readonly record struct CallTimeout(TimeSpan Duration, TimeoutSource Sou
         _ => Section + "adaptive-timeout.multiplier and the recent latencies",
     };
 
-    /// <summary>Decides the timeout of a call. This is the only place that does.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static CallTimeout Choose(PeerSettings settings, in TimeoutInputs call)
-    {
-        var adaptive = Adapt(settings, call);
-        if (adaptive.IsFixed || settings.AdaptiveTimeout is not { ShortensCalls: false }
-            || settings.RequestTimeout < adaptive.Duration)
-            return adaptive;
-        // Only latencies can say when an answer is due. Without early probes, a wrong guess could cost an open period.
-        return new(settings.RequestTimeout, TimeoutSource.RequestTimeout)
-        {
-            DueAfter = !call.NeedsBase && settings.EarlyProbes ? adaptive.Duration : settings.RequestTimeout,
-        };
-    }
+    // With a TimeSpan, this struct would not fit into two registers, and each call would take a sixth longer.
+    private int DueMillis { get; init; }
 
-    /// <summary>Returns the timeout that the call would get with <c>shortens-calls = on</c>.</summary>
+    /// <summary>Decides the timeout of a call. This is the only place that does.</summary>
+    /// <param name="settings">The settings of the peer.</param>
+    /// <param name="call">The facts about the call.</param>
+    /// <param name="isShortened">Whether to decide as with <c>shortens-calls = on</c>.</param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static CallTimeout Adapt(PeerSettings settings, in TimeoutInputs call)
+    public static CallTimeout Choose(PeerSettings settings, in TimeoutInputs call, bool isShortened = false)
     {
         if (call.Own is { } own)
             return new(own, TimeoutSource.Options);
@@ -59,7 +50,15 @@ internal readonly record struct CallTimeout(TimeSpan Duration, TimeoutSource Sou
         var adaptive = call.WaitsForPeer ? policy.MaxTimeout : call.Adaptive;
         var minimum = call.NeedsBase ? policy.BaseTimeout : Times.Min(call.Floor, policy.BaseTimeout);
         var duration = Times.Max(adaptive, minimum);
-        return new(duration, SourceOf(duration, adaptive, policy));
+        var request = settings.RequestTimeout;
+        if (isShortened || policy.ShortensCalls || request < duration)
+            return new(duration, SourceOf(duration, adaptive, policy));
+        // Only latencies can say when an answer is due. Without early probes, a wrong guess could cost an open period.
+        var mayBeOverdue = !call.NeedsBase && settings.EarlyProbes && duration < request;
+        return new(request, TimeoutSource.RequestTimeout)
+        {
+            DueMillis = mayBeOverdue ? (int)(duration.Ticks / TimeSpan.TicksPerMillisecond) : 0,
+        };
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -109,8 +108,10 @@ internal static class ShownTimeouts
         }).Duration;
 
         /// <summary>Returns the latency statistics of one kind of call, with its adaptive timeout.</summary>
-        public LatencyStats StatsOf(LatencyRecorder kind) =>
-            kind.Stats with { Timeout = CallTimeout.Adapt(gate.Peer.Settings, InputsOf(gate, kind)).Duration };
+        public LatencyStats StatsOf(LatencyRecorder kind) => kind.Stats with
+        {
+            Timeout = CallTimeout.Choose(gate.Peer.Settings, InputsOf(gate, kind), isShortened: true).Duration,
+        };
     }
 
     private static TimeoutInputs InputsOf(CircuitGate gate, LatencyRecorder kind) =>

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 
@@ -14,6 +15,7 @@ internal sealed class OverdueCalls
     private Silence _silence;
 
     /// <summary>Records that the peer has answered a call. Takes no lock.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void OnAnswer(TimeSpan now)
     {
         // If every call wrote the field, the threads would contend for its cache line.
