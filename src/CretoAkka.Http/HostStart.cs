@@ -5,28 +5,29 @@ using Microsoft.Extensions.Hosting;
 
 namespace CretoAkka;
 
-/// <summary>Tells <see cref="HostCircuits"/> that the host starts. The package for gRPC compiles this too.</summary>
+/// <summary>Tells <see cref="HostCircuits"/> that the host has started. The gRPC package compiles this too.</summary>
 internal sealed class HostStart(HostCircuits circuits) : IHostedLifecycleService
 {
+    // The service that AddAkka registers. This package does not depend on Akka.Hosting, so it knows only the name.
+    private const string AkkaHosting = "Akka.Hosting.AkkaConfigurationBuilder";
+
     /// <summary>Registers <see cref="HostCircuits"/> and this service, unless they are registered.</summary>
     public static void AddTo(IServiceCollection services)
     {
-        services.TryAddSingleton(provider => new HostCircuits(provider, mayWait: !IsCreatedByHost(services)));
+        services.TryAddSingleton(provider => new HostCircuits(
+            provider,
+            mayWait: !HasHostAndFactory(services),
+            isStartedByHost: services.Any(static service => service.ServiceType.FullName == AkkaHosting)));
         services.AddHostedService<HostStart>();
     }
 
-    public Task StartingAsync(CancellationToken cancellationToken)
-    {
-        circuits.OnHostStarting();
-        return Task.CompletedTask;
-    }
+    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    // An actor system that nothing has needed yet may use a client when it is created.
     public Task StartedAsync(CancellationToken cancellationToken)
     {
-        circuits.TryResolve();
+        circuits.OnHostStarted();
         return Task.CompletedTask;
     }
 
@@ -36,7 +37,7 @@ internal sealed class HostStart(HostCircuits circuits) : IHostedLifecycleService
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    private static bool IsCreatedByHost(IServiceCollection services) =>
+    private static bool HasHostAndFactory(IServiceCollection services) =>
         services.Any(static service => service.ServiceType == typeof(IHost))
         && services.Any(static service => service.ImplementationInstance is null
             && (service.ServiceType == typeof(ActorSystem) || service.ServiceType == typeof(PeerCircuits)));

@@ -9,67 +9,54 @@ namespace CretoAkka;
 /// </summary>
 /// <remarks>
 /// A client may be needed to create the actor system, for example by a logger or to fetch settings. Such a client would
-/// wait for itself. So until the host starts, no client waits for the circuits, and requests pass unprotected.
+/// wait for itself. So until the host has started, no client waits for the circuits, and requests pass unprotected.
 /// </remarks>
 /// <param name="services">The root services of the host.</param>
 /// <param name="mayWait">Whether clients may wait for the circuits from the beginning.</param>
-internal sealed class HostCircuits(IServiceProvider services, bool mayWait)
+/// <param name="isStartedByHost">Whether the host starts the actor system, so that no request may do it early.</param>
+internal sealed class HostCircuits(IServiceProvider services, bool mayWait, bool isStartedByHost)
 {
     private readonly Lock _lock = new();
     private readonly List<Action<PeerCircuits>> _waiting = [];
     private volatile PeerCircuits? _circuits;
     private volatile bool _mayWait = mayWait;
     private volatile bool _hasPassedRequest;
-    private bool _isResolving;
+    private bool _isCreating;
+
+    private bool MayWait => _mayWait && !Volatile.Read(ref _isCreating);
 
     /// <summary>Runs an action with the circuits: now if a client may wait for them, and otherwise later.</summary>
     public void WhenFound(Action<PeerCircuits> action)
     {
-        if (_mayWait)
+        if (MayWait)
             Resolve();
         lock (_lock)
         {
             if (_circuits is null)
-            {
                 _waiting.Add(action);
-                return;
-            }
+            else
+                action(_circuits);
         }
-        action(_circuits);
     }
 
     /// <summary>Returns the circuits for a request, or null if the request must pass without them.</summary>
     public PeerCircuits? ForRequest()
     {
-        if (_circuits is null && _mayWait)
+        if (MayWait)
             Resolve();
         if (_circuits is { } circuits)
             return circuits;
         _hasPassedRequest = true;
-        if (!_mayWait) // Some programs never start their host.
-            ThreadPool.UnsafeQueueUserWorkItem(static host => host.TryResolve(), this, preferLocal: false);
+        if (!_mayWait && !isStartedByHost) // Some programs never start their host.
+            ThreadPool.UnsafeQueueUserWorkItem(static host => host.Create(), this, preferLocal: false);
         return null;
     }
 
-    /// <summary>Lets clients wait from now on, and finds the circuits for the clients that exist.</summary>
-    public void OnHostStarting()
+    /// <summary>Finds the circuits, and lets clients wait from then on.</summary>
+    public void OnHostStarted()
     {
+        Create();
         _mayWait = true;
-        if (_waiting.Count > 0)
-            TryResolve();
-    }
-
-    /// <summary>Finds the circuits, and leaves any error to the next code that needs the actor system.</summary>
-    public void TryResolve()
-    {
-        try
-        {
-            Resolve();
-        }
-        catch (Exception e) when (e is not OutOfMemoryException)
-        {
-            // The host fails with the same error when it starts the actor system, and so does the next request.
-        }
     }
 
     /// <summary>Returns the circuits, or null if the actor system has begun to stop before they were created.</summary>
@@ -88,37 +75,49 @@ internal sealed class HostCircuits(IServiceProvider services, bool mayWait)
         }
     }
 
-    private void Resolve()
+    // Resolves the circuits while requests pass, because the creation of the actor system may send some.
+    private void Create()
     {
-        if (_circuits is not null || Interlocked.Exchange(ref _isResolving, true))
+        if (Interlocked.Exchange(ref _isCreating, true))
             return;
         try
         {
-            if (Of(services) is { } circuits)
-                Publish(circuits);
+            Resolve();
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            // The next code that needs the actor system gets this error, as does a request once the host has started.
         }
         finally
         {
-            Volatile.Write(ref _isResolving, false);
+            Volatile.Write(ref _isCreating, false);
         }
     }
 
-    private void Publish(PeerCircuits circuits)
+    private void Resolve()
     {
+        if (_circuits is not null || Of(services) is not { } circuits)
+            return;
         lock (_lock)
-            _circuits = circuits;
-        if (_hasPassedRequest)
-            circuits.Clients.Log.Info("Requests were sent without a circuit, because the host had not started yet");
-        foreach (var action in _waiting)
         {
-            try
-            {
-                action(circuits);
-            }
-            catch (PeerLimitException e)
-            {
-                circuits.Clients.Log.Error("A peer that a client lists is not checked. {Why}", e.Message);
-            }
+            if (_circuits is not null)
+                return;
+            if (_hasPassedRequest)
+                circuits.Clients.Log.Info("Requests were sent without a circuit, because the host had not started yet");
+            _waiting.ForEach(action => RunLate(action, circuits));
+            _circuits = circuits;
+        }
+    }
+
+    private static void RunLate(Action<PeerCircuits> action, PeerCircuits circuits)
+    {
+        try
+        {
+            action(circuits);
+        }
+        catch (PeerLimitException e)
+        {
+            circuits.Clients.Log.Error("A peer that a client lists is not checked. {Why}", e.Message);
         }
     }
 

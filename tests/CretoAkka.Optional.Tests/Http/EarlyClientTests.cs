@@ -82,14 +82,55 @@ public sealed class EarlyClientTests
         else
             await HttpOf(host.Services)();
 
-        await Await.ThatAsync(
-            async () =>
-            {
-                await HttpOf(host.Services)();
-                return Failures(host) > 0;
-            },
-            "a request is protected",
-            Await.Limit);
+        await Await.ThatAsync(() => IsProtectedAsync(host), "a request is protected", Await.Limit);
+    }
+
+    [Fact]
+    public async Task A_hosted_service_may_create_an_actor_system_that_needs_a_request()
+    {
+        _builder.Services.AddSingleton(services =>
+        {
+            HttpOf(services)().Wait();
+            return ActorSystem.Create("node", "akka.loglevel = OFF");
+        });
+        _builder.Services.AddHostedService(all => new AtStart(() => Task.Run(all.GetRequiredService<ActorSystem>)));
+        using var host = _builder.Build();
+
+        await host.StartAsync().WaitAsync(Await.Limit);
+
+        await Await.ThatAsync(() => IsProtectedAsync(host), "a request is protected", Await.Limit);
+    }
+
+    [Fact]
+    public async Task A_request_does_not_create_the_actor_system_before_the_host_does()
+    {
+        var name = "early";
+        _builder.Services.AddHostedService(services => new AtStart(async () =>
+        {
+            await HttpOf(services)();
+            name = "late";
+        }));
+        _builder.Services.AddAkka("node", akka => akka.ConfigureLoggers(all => all.ClearLoggers()));
+        var factory = _builder.Services.Last(service => service.ServiceType == typeof(ActorSystem));
+        var createdWhen = "";
+        _builder.Services.AddSingleton(services =>
+        {
+            createdWhen = name;
+            return (ActorSystem)factory.ImplementationFactory!(services);
+        });
+        using var host = _builder.Build();
+
+        await HttpOf(host.Services)();
+        await host.StartAsync();
+
+        Assert.Equal(("late", true), (createdWhen, await IsProtectedAsync(host)));
+        await host.StopAsync();
+    }
+
+    private static async Task<bool> IsProtectedAsync(IHost host)
+    {
+        await HttpOf(host.Services)();
+        return Failures(host) > 0;
     }
 
     private static PeerCircuits CircuitsOf(IHost host) =>
@@ -107,6 +148,13 @@ public sealed class EarlyClientTests
     {
         var echo = services.GetRequiredService<Echo.EchoClient>();
         return () => Assert.ThrowsAsync<RpcException>(() => echo.OnceAsync(new()).ResponseAsync);
+    }
+
+    private sealed class AtStart(Func<Task> start) : IHostedService
+    {
+        public Task StartAsync(CancellationToken cancellationToken) => start();
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 
     private sealed class HttpLogger(IHttpClientFactory clients) : ILoggerProvider
