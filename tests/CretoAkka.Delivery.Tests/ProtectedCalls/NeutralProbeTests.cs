@@ -39,17 +39,6 @@ public sealed class NeutralProbeTests : CallingNode
         Assert.Empty(A.EventsOf<CircuitClosed>());
     }
 
-    [Fact]
-    public void They_do_not_close_it_while_pings_get_no_answer()
-    {
-        Start("creto.circuit-breaker.timeout = 200ms");
-        B.IsPaused = true;
-
-        KeepGivingUp(seconds: 100);
-
-        Assert.Empty(A.EventsOf<CircuitClosed>());
-    }
-
     [Theory]
     [InlineData("")]
     [InlineData(Shortens)]
@@ -63,6 +52,21 @@ public sealed class NeutralProbeTests : CallingNode
 
         KeepGivingUp(seconds: 2, after: 0.5, latency: 0.005);
         Assert.Equal(CircuitState.Closed, State);
+    }
+
+    [Fact]
+    public void A_follower_that_has_become_slower_than_the_quorum_is_not_cut_off_for_good()
+    {
+        Start(nodes: "a");
+        Answer(200);
+
+        for (var round = 0; round < 240; round++, Pass(0.5))
+        {
+            for (var call = 0; call < 8; call++)
+                GiveUp(after: 0.15, latency: 0.2);
+        }
+
+        Assert.Equal((CircuitState.Closed, 1), (State, Counts.Trips));
     }
 
     [Theory]

@@ -12,6 +12,7 @@ public sealed class CheckIsolationTests : IAsyncLifetime
     private readonly ActorSystem _system = ActorSystem.Create("node", CretoConfiguration.Reference.WithText("""
         akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = local }
         creto.session { keep-alive = 20ms, probe-interval = 20ms }
+        akka.actor.default-dispatcher.type = TaskDispatcher
         circuit-dispatcher { type = ForkJoinDispatcher, dedicated-thread-pool.thread-count = 2 }
         akka.actor.deployment."/creto/*".dispatcher = circuit-dispatcher
         """, "node.conf").ToConfig());
