@@ -383,13 +383,11 @@ internal abstract class PermitSlot(SlotTable table)
             Deadline = FirstDeadline,
             IsSlow = isSlow,
             IsUnanswered = IsUnanswered || _pause != PauseEffect.None, // The fault may be this node's own.
-            Waited = outcome == Outcome.Neutral && _pause == PauseEffect.None && !table.IsClosed ? LongWait() : null,
+            Waited = outcome != Outcome.Neutral || _pause != PauseEffect.None || table.IsClosed ? null
+                : IsRefusedInside ? TimeSpan.Zero
+                : Now - _startedAt,
             Error = Error,
         });
-
-    // A wait below the current adaptive timeout is no sign of a hang, because the peer may have become slower.
-    private TimeSpan LongWait() =>
-        Now - _startedAt is var waited && waited >= _adaptive && !IsRefusedInside ? waited : TimeSpan.Zero;
 
     // An exception is not an answer, so its latency is not sampled. Otherwise calls that fail at once would shorten the
     // timeout for calls that succeed. Nor is a bad result after a pause, which may be the timeout of a blocking driver.

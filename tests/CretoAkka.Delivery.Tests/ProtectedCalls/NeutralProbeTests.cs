@@ -55,18 +55,19 @@ public sealed class NeutralProbeTests : CallingNode
     }
 
     [Fact]
-    public void A_follower_that_has_become_slower_than_the_quorum_is_not_cut_off_for_good()
+    public void A_hung_peer_stays_cut_off_although_its_adaptive_timeout_has_outgrown_its_callers()
     {
         Start(nodes: "a");
-        Answer(200);
+        Answer(50, seconds: 0.1);
 
-        for (var round = 0; round < 240; round++, Pass(0.5))
+        for (var round = 0; round < 80; round++, Pass(1.5))
         {
             for (var call = 0; call < 8; call++)
-                GiveUp(after: 0.15, latency: 0.2);
+                GiveUp(after: 0.3, latency: Never);
         }
 
-        Assert.Equal((CircuitState.Closed, 1), (State, Counts.Trips));
+        Assert.InRange(A.Circuits.GetTimeout("b"), Seconds(0.3), Seconds(1));
+        Assert.Equal((1, 0), (Counts.Trips, A.EventsOf<CircuitClosed>().Count));
     }
 
     [Theory]

@@ -28,9 +28,7 @@ internal readonly record struct OutcomeReport(Outcome Outcome, FailureCause Caus
     /// <summary>Whether a failed call got no answer, and so earns an early probe.</summary>
     public bool IsUnanswered { get; init; }
 
-    /// <summary>
-    /// How long a neutral call has waited, or zero if that was not unusual. Null if this node has interrupted the call.
-    /// </summary>
+    /// <summary>How long a neutral call has waited for the peer. Null if this node has interrupted the call.</summary>
     public TimeSpan? Waited { get; init; }
 
     /// <summary>If above zero, this is not the outcome of a call, but says that so many calls are overdue.</summary>
