@@ -17,13 +17,14 @@ namespace CretoAkka;
 internal sealed class HostCircuits(IServiceProvider services, bool mayWait, bool isStartedByHost)
 {
     private readonly Lock _lock = new();
+    private readonly Lock _creating = new();
     private readonly List<Action<PeerCircuits>> _waiting = [];
     private volatile PeerCircuits? _circuits;
     private volatile bool _mayWait = mayWait;
     private volatile bool _hasPassedRequest;
-    private bool _isCreating;
+    private volatile bool _isCreating;
 
-    private bool MayWait => _mayWait && !Volatile.Read(ref _isCreating);
+    private bool MayWait => _mayWait && !_isCreating;
 
     /// <summary>Runs an action with the circuits: now if a client may wait for them, and otherwise later.</summary>
     public void WhenFound(Action<PeerCircuits> action)
@@ -47,7 +48,7 @@ internal sealed class HostCircuits(IServiceProvider services, bool mayWait, bool
         if (_circuits is { } circuits)
             return circuits;
         _hasPassedRequest = true;
-        if (!_mayWait && !isStartedByHost) // Some programs never start their host.
+        if (!_mayWait && !_isCreating && !isStartedByHost) // Some programs never start their host.
             ThreadPool.UnsafeQueueUserWorkItem(static host => host.Create(), this, preferLocal: false);
         return null;
     }
@@ -78,19 +79,18 @@ internal sealed class HostCircuits(IServiceProvider services, bool mayWait, bool
     // Resolves the circuits while requests pass, because the creation of the actor system may send some.
     private void Create()
     {
-        if (Interlocked.Exchange(ref _isCreating, true))
-            return;
-        try
+        lock (_creating)
         {
-            Resolve();
-        }
-        catch (Exception e) when (e is not OutOfMemoryException)
-        {
-            // The next code that needs the actor system gets this error, as does a request once the host has started.
-        }
-        finally
-        {
-            Volatile.Write(ref _isCreating, false);
+            _isCreating = true;
+            try
+            {
+                Resolve();
+            }
+            catch (Exception e) when (e is not OutOfMemoryException)
+            {
+                // The next code that needs the actor system gets this error, as does a request after the host's start.
+            }
+            _isCreating = false;
         }
     }
 
@@ -115,7 +115,7 @@ internal sealed class HostCircuits(IServiceProvider services, bool mayWait, bool
         {
             action(circuits);
         }
-        catch (PeerLimitException e)
+        catch (Exception e) when (e is not OutOfMemoryException)
         {
             circuits.Clients.Log.Error("A peer that a client lists is not checked. {Why}", e.Message);
         }

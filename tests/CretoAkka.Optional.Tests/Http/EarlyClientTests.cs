@@ -98,7 +98,41 @@ public sealed class EarlyClientTests
 
         await host.StartAsync().WaitAsync(Await.Limit);
 
-        await Await.ThatAsync(() => IsProtectedAsync(host), "a request is protected", Await.Limit);
+        Assert.True(await IsProtectedAsync(host));
+    }
+
+    [Fact]
+    public async Task Every_request_after_the_start_is_protected_although_an_earlier_one_began_the_creation()
+    {
+        var creating = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _builder.Services.AddSingleton(_ =>
+        {
+            creating.SetResult();
+            return ActorSystem.Create("node", "akka.loglevel = OFF");
+        });
+        _builder.Services.AddHostedService(all => new AtStart(() => Task.WhenAll(HttpOf(all)(), creating.Task)));
+        using var host = _builder.Build();
+
+        await host.StartAsync();
+
+        Assert.True(await IsProtectedAsync(host));
+    }
+
+    [Fact]
+    public async Task An_early_client_whose_options_throw_does_not_break_other_clients()
+    {
+        _builder.Services.AddSingleton(_ => ActorSystem.Create("node", "akka.loglevel = OFF"));
+        _builder.Services.AddHttpClient("faulty").AddPeerCircuitHandler(options =>
+        {
+            (options.HealthCheckPath, options.PeerOf) = ("/health", _ => throw new KeyNotFoundException());
+            options.Peers.Add(Address);
+        });
+        using var host = _builder.Build();
+        using var faulty = host.Services.GetRequiredService<IHttpClientFactory>().CreateClient("faulty");
+
+        await host.StartAsync();
+
+        Assert.True(await IsProtectedAsync(host));
     }
 
     [Fact]
