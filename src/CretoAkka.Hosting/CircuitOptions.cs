@@ -43,7 +43,7 @@ public abstract class CircuitOptions
     public TimeSpan? CallTimeout { get; set; }
 
     /// <summary>
-    /// The timeout of a call when the adaptive timeout is off, and its minimum when that does not shorten calls: 1 ms
+    /// How long a call may take, unless the adaptive timeout is longer or <c>shortens-calls</c> is on: 1 ms
     /// to 1 day, default 10 s. Key <c>request-timeout</c>.
     /// </summary>
     public TimeSpan? RequestTimeout { get; set; }

@@ -24,8 +24,8 @@ public sealed class PeerCircuitHandlerOptions
     /// <see cref="Timeout.InfiniteTimeSpan"/> for a request whose response begins only after a long upload or wait.
     /// </summary>
     /// <remarks>
-    /// By default a request with a kind gets the adaptive timeout of that kind. Any other request gets the peer's
-    /// timeout, but at least <c>adaptive-timeout.base-timeout</c>.
+    /// By default a request with a kind gets the timeout of a call of that kind. Any other request gets at least
+    /// <c>request-timeout</c> and <c>adaptive-timeout.base-timeout</c>, and is never overdue.
     /// </remarks>
     public Func<HttpRequestMessage, TimeSpan?>? TimeoutOf { get; set; }
 

@@ -24,7 +24,7 @@ public record CallOptions
 
     /// <summary>
     /// The kind of the call, such as <c>"heartbeat"</c> or <c>"snapshot"</c>. Null or empty for a call without a kind.
-    /// Each kind has its own latencies and adaptive timeout, so fast calls do not shorten the timeout of slow calls.
+    /// Each kind has its own latencies and adaptive timeout, so fast calls do not make slow calls overdue.
     /// </summary>
     /// <remarks>A peer has at most 16 kinds. Calls of further kinds count as calls without a kind.</remarks>
     public string? Kind { get; init; }

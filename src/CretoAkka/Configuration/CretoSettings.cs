@@ -139,7 +139,7 @@ public sealed record PeerSettings
     public required CircuitPolicy Circuit { get; init; }
 
     /// <summary>
-    /// The timeout of a call if the adaptive timeout is off, and its minimum if that does not shorten calls. Key
+    /// How long a call may take, unless the adaptive timeout is longer or <c>shortens-calls</c> is on. Key
     /// <c>request-timeout</c>.
     /// </summary>
     public required TimeSpan RequestTimeout { get; init; }
