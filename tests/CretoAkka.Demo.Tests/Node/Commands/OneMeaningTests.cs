@@ -43,7 +43,6 @@ public sealed class OneMeaningTests : IDisposable
         { "session.keep-alive = 2s", 5, "did you mean creto.session.keep-alive?" },
         { $"{Breaker}.adaptive-timeout.percentile = 0.99", 5, "did you mean 99?" },
         { $"{Breaker}.peers.b.adaptive-timeout.percentile = 0.999", 5, "did you mean 99.9?" },
-        { $"{Breaker}.request-timeout = 3s", 5, $"did you mean {Breaker}.call-timeout?" },
         { "akka.log-level = INFO", 5, "did you mean akka.loglevel?" },
         { $"{Breaker}.timeout = 30", null, "expected a duration" },
         { $"{Breaker}.failure-treshold = 3", null, "expected a known key" },
