@@ -1,3 +1,4 @@
+using CretoAkka.Http;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace CretoAkka.Grpc;

@@ -3,7 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 
-namespace CretoAkka;
+namespace CretoAkka.Http;
 
 /// <summary>Tells <see cref="HostCircuits"/> that the host has started. The gRPC package compiles this too.</summary>
 internal sealed class HostStart(HostCircuits circuits) : IHostedLifecycleService

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
+using CretoAkka.AkkaInternals;
 using CretoAkka.Calls;
 using CretoAkka.Gates;
 using CretoAkka.Gates.Calls;

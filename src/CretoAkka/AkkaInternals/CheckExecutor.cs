@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using Akka.Configuration;
 using Akka.Dispatch;
 
-namespace CretoAkka.Calls;
+namespace CretoAkka.AkkaInternals;
 
 /// <summary>Runs health checks. Starts a thread whenever all are busy, up to a limit. Thread-safe.</summary>
 /// <remarks>

@@ -1,7 +1,6 @@
 using Akka.Actor;
-using CretoAkka.AkkaInternals;
 
-namespace CretoAkka.Calls;
+namespace CretoAkka.AkkaInternals;
 
 /// <summary>Creates the actors of health checks. A check may block, so they get threads of their own.</summary>
 /// <remarks>They have a common parent, so that a deployment of the circuits does not apply to them.</remarks>
