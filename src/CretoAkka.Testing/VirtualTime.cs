@@ -7,7 +7,7 @@ namespace CretoAkka.Testing;
 /// The clock of an actor system that uses Akka's <see cref="TestScheduler"/>. The clock and its timers move only when
 /// the scheduler advances, so <c>Task.Delay(span, time)</c> also runs in virtual time. Thread-safe.
 /// </summary>
-public sealed class VirtualTime : TimeProvider
+internal sealed class VirtualTime : TimeProvider
 {
     /// <summary>The moment at which every virtual clock starts.</summary>
     public static readonly DateTimeOffset Start = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);

@@ -24,20 +24,20 @@ namespace CretoAkka.Diagnostics;
 /// Without listeners, the meter and the activities cost nothing. A listener that throws does not affect the circuits.
 /// </para>
 /// </remarks>
-public static class CircuitTelemetry
+internal static class CircuitTelemetry
 {
     /// <summary>The name of the meter and of the activity source.</summary>
     public const string Name = "CretoAkka";
 
-    internal const string NodeTag = "creto.node";
-    internal const string InstanceTag = "creto.instance";
+    public const string NodeTag = "creto.node";
+    public const string InstanceTag = "creto.instance";
     private const string PeerTag = "creto.peer";
 
-    internal static readonly ActivitySource Source =
+    public static readonly ActivitySource Source =
         new(Name, typeof(CircuitTelemetry).Assembly.GetName().Version?.ToString());
 
     /// <summary>Starts the activity of a call.</summary>
-    internal static Activity? Call(PeerId peer, CircuitState state)
+    public static Activity? Call(PeerId peer, CircuitState state)
     {
         var caller = AmbientActivity.Capture();
         try
@@ -53,7 +53,7 @@ public static class CircuitTelemetry
     }
 
     /// <summary>Ends an activity.</summary>
-    internal static void Stop(Activity? activity)
+    public static void Stop(Activity? activity)
     {
         try
         {
@@ -66,7 +66,7 @@ public static class CircuitTelemetry
     }
 
     /// <summary>Records a call that the circuit refused.</summary>
-    internal static void Refuse(in CircuitRejection rejection)
+    public static void Refuse(in CircuitRejection rejection)
     {
         if (!Source.HasListeners())
             return;
@@ -79,7 +79,7 @@ public static class CircuitTelemetry
     }
 
     /// <summary>Records a change of a circuit's state.</summary>
-    internal static void Change(PeerId peer, CircuitState from, CircuitState to, TransitionCause cause)
+    public static void Change(PeerId peer, CircuitState from, CircuitState to, TransitionCause cause)
     {
         if (!Source.HasListeners())
             return;

@@ -9,7 +9,7 @@ namespace CretoAkka.Core.Tests.Links;
 /// due for renewal.
 /// </summary>
 [Trait("Decision", "D15")]
-public sealed class DrainTests : OrderedLinkWorld
+public sealed class DrainTests : LinkWorld
 {
     public DrainTests()
         : base(session: SessionPolicy.Default with { WindowMaxBytes = 129 * Kilobyte, KeepAlive = 10 * T })

@@ -4,16 +4,15 @@ namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>A nearly full window sends only full frames, and this never blocks a message forever.</summary>
 [Trait("Decision", "D18")]
-public abstract class FullFrameTests(LinkPeer peer) : LinkWorld(peer, windowBytes: Window)
+public sealed class FullFrameTests() : LinkWorld(windowBytes: Window)
 {
     private const int Window = 128 * 1024;
-    private const int Kilobyte = 1024;
     private const int MaxInFrame = 32;
 
     [Fact]
     public void A_frame_that_does_not_fit_into_the_window_waits_for_room()
     {
-        Open();
+        OpenUnacknowledged();
         SendEach(Many(200), Kilobyte);
         var full = Link.Outstanding;
         Frames.Clear();
@@ -28,7 +27,7 @@ public abstract class FullFrameTests(LinkPeer peer) : LinkWorld(peer, windowByte
     [Fact]
     public void A_message_that_fits_into_the_window_is_sent_at_once()
     {
-        Open();
+        OpenUnacknowledged();
         SendEach(Many(128), Kilobyte);
         AcknowledgeFrames(10);
         Send("alone", Kilobyte);
@@ -40,7 +39,7 @@ public abstract class FullFrameTests(LinkPeer peer) : LinkWorld(peer, windowByte
     public void Small_messages_fill_the_window_to_within_one_frame()
     {
         const int FrameMessages = 128;
-        Open();
+        OpenUnacknowledged();
         Send(Many(900), 100);
         Send(Many(900), 100);
         Assert.InRange(Link.Outstanding, Window / 100 - FrameMessages, Window / 100);
@@ -51,7 +50,7 @@ public abstract class FullFrameTests(LinkPeer peer) : LinkWorld(peer, windowByte
     [Fact]
     public void At_least_three_quarters_of_the_window_are_filled_without_an_acknowledgement()
     {
-        Open();
+        OpenUnacknowledged();
         Send(Many(70), Kilobyte);
         Send(Many(130).Skip(70), Kilobyte);
         Assert.InRange(Link.Outstanding, 128 * 3 / 4, 128);
@@ -60,7 +59,7 @@ public abstract class FullFrameTests(LinkPeer peer) : LinkWorld(peer, windowByte
     [Fact]
     public void A_critical_message_does_not_wait_for_a_full_frame()
     {
-        Open();
+        OpenUnacknowledged();
         SendEach(Many(200), Kilobyte);
         AcknowledgeFrames(1);
         Assert.Equal("128", Sent.Last());
@@ -72,7 +71,7 @@ public abstract class FullFrameTests(LinkPeer peer) : LinkWorld(peer, windowByte
     [Fact]
     public void All_messages_are_sent_in_order_and_acknowledged()
     {
-        Open();
+        OpenUnacknowledged();
         string[] all = [.. Many(500)];
         SendEach(all, Kilobyte);
         while (InTransit.Count > 0)
@@ -85,14 +84,14 @@ public abstract class FullFrameTests(LinkPeer peer) : LinkWorld(peer, windowByte
     [Fact]
     public void HasRoomForAll_is_false_while_messages_wait_behind_a_full_window()
     {
-        Open();
+        OpenUnacknowledged();
         Send(Many(255), Kilobyte);
 
         Assert.Equal(128, Link.Outstanding);
         Assert.False(Link.HasRoomForAll);
     }
 
-    private void Open()
+    private void OpenUnacknowledged()
     {
         Advance();
         Welcome();
@@ -103,6 +102,4 @@ public abstract class FullFrameTests(LinkPeer peer) : LinkWorld(peer, windowByte
 
     private static IEnumerable<string> Many(int count) =>
         Enumerable.Range(1, count).Select(i => string.Create(null, $"{i}"));
-
-    public sealed class Ordered() : FullFrameTests(new OrderedPeer());
 }

@@ -5,7 +5,7 @@ namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>A link to a target whose mailbox holds a whole window of messages.</summary>
 [Trait("Decision", "D28")]
-public sealed class FullMailboxTests : OrderedLinkWorld
+public sealed class FullMailboxTests : LinkWorld
 {
     private static readonly MessageLabel Keyed = new() { Key = "vote" };
 

@@ -5,8 +5,7 @@ namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>Frames that hold 4 messages at first and 10 at most, in a window that holds 16 at first.</summary>
 [Trait("Decision", "D18")]
-public abstract class GrowingFrameTests(LinkPeer peer) : LinkWorld(
-    peer,
+public sealed class GrowingFrameTests() : LinkWorld(
     windowBytes: 160,
     session: SessionPolicy.Default with { WindowMaxBytes = 640, FrameBytes = 40, FrameMaxBytes = 100 })
 {
@@ -75,6 +74,16 @@ public abstract class GrowingFrameTests(LinkPeer peer) : LinkWorld(
         Assert.Equal(4, Frames[^1].Messages.Length);
     }
 
+    [Fact]
+    public void A_frame_keeps_its_size_during_a_rest()
+    {
+        Deliver(windows: 4);
+        Pass(T / 2);
+        Acknowledge();
+
+        Assert.Equal(10, SendWindow());
+    }
+
     private void Deliver(int windows)
     {
         Advance();
@@ -92,18 +101,5 @@ public abstract class GrowingFrameTests(LinkPeer peer) : LinkWorld(
         var before = Frames.Count;
         Send(Enumerable.Range(0, 16).Select(_ => $"{++_sent}"));
         return Frames[before].Messages.Length;
-    }
-
-    public sealed class Ordered() : GrowingFrameTests(new OrderedPeer())
-    {
-        [Fact]
-        public void A_frame_keeps_its_size_during_a_rest()
-        {
-            Deliver(windows: 4);
-            Pass(T / 2);
-            Acknowledge();
-
-            Assert.Equal(10, SendWindow());
-        }
     }
 }

@@ -5,7 +5,7 @@ namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>Checks, before the link advances, whether all queued messages could be sent at once.</summary>
 [Trait("Decision", "D15")]
-public sealed class HasRoomTests : OrderedLinkWorld
+public sealed class HasRoomTests : LinkWorld
 {
     public HasRoomTests()
         : base(windowMessages: 8, windowBytes: Kilobyte) => Open();

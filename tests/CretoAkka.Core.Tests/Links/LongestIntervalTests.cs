@@ -4,8 +4,8 @@ namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>The ping interval starts at its maximum, which is the open timeout.</summary>
 [Trait("Decision", "D4")]
-public abstract class LongestIntervalTests(LinkPeer peer)
-    : LinkWorld(peer, probeInterval: CircuitPolicy.Default.OpenTimeout)
+public sealed class LongestIntervalTests()
+    : LinkWorld(probeInterval: CircuitPolicy.Default.OpenTimeout)
 {
     [Fact]
     public void Activity_brings_no_ping_forward_for_a_peer_that_fails_again_right_after_closing()
@@ -37,6 +37,4 @@ public abstract class LongestIntervalTests(LinkPeer peer)
 
         Assert.Equal(pings + 1, Hellos.Count);
     }
-
-    public sealed class Ordered() : LongestIntervalTests(new OrderedPeer());
 }

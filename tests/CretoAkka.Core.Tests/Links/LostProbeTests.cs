@@ -4,7 +4,7 @@ namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>The circuit is half-open, and three lost probes hold its permits for ten seconds.</summary>
 [Trait("Decision", "D5")]
-public sealed class LostProbeTests : OrderedLinkWorld
+public sealed class LostProbeTests : LinkWorld
 {
     public LostProbeTests()
     {

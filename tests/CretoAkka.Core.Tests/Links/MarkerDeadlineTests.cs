@@ -6,7 +6,7 @@ namespace CretoAkka.Core.Tests.Links;
 /// A peer that makes progress is alive. The timeout is one second. Times count from the last call of Mark.
 /// </summary>
 [Trait("Decision", "D18")]
-public sealed class MarkerDeadlineTests : OrderedLinkWorld
+public sealed class MarkerDeadlineTests : LinkWorld
 {
     private TimeSpan _start;
 

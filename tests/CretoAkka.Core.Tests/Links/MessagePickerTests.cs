@@ -8,7 +8,7 @@ namespace CretoAkka.Core.Tests.Links;
 /// A reply keeps its class and its order, unless that would block it. The window holds eight messages.
 /// </summary>
 [Trait("Decision", "D18")]
-public sealed class MessagePickerTests : OrderedLinkWorld
+public sealed class MessagePickerTests : LinkWorld
 {
     private static readonly MessageLabel ToAsk = new() { Reply = ReplyKind.ToAsk };
     private static readonly MessageLabel ToActor = new() { Reply = ReplyKind.ToActor };

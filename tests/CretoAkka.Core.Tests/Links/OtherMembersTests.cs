@@ -5,7 +5,7 @@ namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>What a link does when enough other members report its peer.</summary>
 [Trait("Decision", "D24")]
-public abstract class OtherMembersTests(LinkPeer peer) : LinkWorld(peer)
+public sealed class OtherMembersTests : LinkWorld
 {
     [Fact]
     public void An_idle_peer_that_other_members_report_as_failing_gets_a_marker_at_once()
@@ -204,6 +204,4 @@ public abstract class OtherMembersTests(LinkPeer peer) : LinkWorld(peer)
         Trip();
         Trace();
     }
-
-    public sealed class Ordered() : OtherMembersTests(new OrderedPeer());
 }

@@ -6,7 +6,7 @@ namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>What a link sends and when, without an actor, a wire or a clock.</summary>
 [Trait("Decision", "D18")]
-public abstract class OutboundLinkTests(LinkPeer peer) : LinkWorld(peer)
+public sealed class OutboundLinkTests : LinkWorld
 {
     [Fact]
     public void No_frame_is_sent_before_a_ping_has_opened_the_session()
@@ -138,6 +138,4 @@ public abstract class OutboundLinkTests(LinkPeer peer) : LinkWorld(peer)
         }
         return intervals;
     }
-
-    public sealed class Ordered() : OutboundLinkTests(new OrderedPeer());
 }

@@ -4,7 +4,7 @@ namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>How long the first ping after a trip waits, even though the peer sends something at once.</summary>
 [Trait("Decision", "D4")]
-public abstract class PenaltyTests(LinkPeer peer) : LinkWorld(peer)
+public sealed class PenaltyTests : LinkWorld
 {
     [Fact]
     public void A_peer_that_is_rarely_silent_gets_no_penalty_however_often_it_trips() =>
@@ -89,6 +89,4 @@ public abstract class PenaltyTests(LinkPeer peer) : LinkWorld(peer)
         StandStill(T * open);
         return penalty.TotalSeconds;
     }
-
-    public sealed class Ordered() : PenaltyTests(new OrderedPeer());
 }

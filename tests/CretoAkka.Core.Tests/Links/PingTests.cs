@@ -6,7 +6,7 @@ namespace CretoAkka.Core.Tests.Links;
 /// The ways to handle a ping other than accepting its answer. Each test starts just after the first ping.
 /// </summary>
 [Trait("Decision", "D19")]
-public sealed class PingTests : OrderedLinkWorld
+public sealed class PingTests : LinkWorld
 {
     public PingTests()
     {

@@ -5,7 +5,7 @@ namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>The rate limit of an open circuit. Each message fills a batch, and a burst is four batches.</summary>
 [Trait("Decision", "D14")]
-public sealed class RateLimitTests : OrderedLinkWorld
+public sealed class RateLimitTests : LinkWorld
 {
     private const int Batch = 20 * Kilobyte;
 

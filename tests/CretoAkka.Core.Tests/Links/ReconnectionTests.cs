@@ -6,10 +6,9 @@ namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>A link whose connection, session or peer goes away and comes back.</summary>
 [Trait("Decision", "D18")]
-public abstract class ReconnectionTests : LinkWorld
+public sealed class ReconnectionTests : LinkWorld
 {
-    protected ReconnectionTests(LinkPeer peer)
-        : base(peer)
+    public ReconnectionTests()
     {
         Advance();
         Welcome();
@@ -172,6 +171,4 @@ public abstract class ReconnectionTests : LinkWorld
 
         Assert.Equal(["vote"], Sent);
     }
-
-    public sealed class Ordered() : ReconnectionTests(new OrderedPeer());
 }

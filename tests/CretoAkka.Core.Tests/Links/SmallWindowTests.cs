@@ -2,7 +2,7 @@ namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>A window that is smaller than a frame.</summary>
 [Trait("Decision", "D18")]
-public abstract class SmallWindowTests(LinkPeer peer) : LinkWorld(peer, windowMessages: 8, windowBytes: 1024)
+public sealed class SmallWindowTests() : LinkWorld(windowMessages: 8, windowBytes: 1024)
 {
     [Fact]
     public void Sending_resumes_when_a_quarter_of_the_window_is_free()
@@ -45,6 +45,4 @@ public abstract class SmallWindowTests(LinkPeer peer) : LinkWorld(peer, windowMe
         Welcome();
         Arrive();
     }
-
-    public sealed class Ordered() : SmallWindowTests(new OrderedPeer());
 }

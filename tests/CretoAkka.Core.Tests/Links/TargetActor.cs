@@ -3,7 +3,7 @@ using CretoAkka.Core.Mailboxes;
 namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>
-/// The actor to which an <see cref="OrderedPeer"/> delivers: a mailbox that a test can stop and start.
+/// The actor to which an <see cref="LinkPeer"/> delivers: a mailbox that a test can stop and start.
 /// </summary>
 internal sealed class TargetActor
 {

@@ -4,7 +4,7 @@ namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>How the link corrects the adaptive timeout for a peer that flaps or stalls. Times are in seconds.</summary>
 [Trait("Decision", "D18")]
-public sealed class TimeoutTests : OrderedLinkWorld
+public sealed class TimeoutTests : LinkWorld
 {
     public TimeoutTests()
     {

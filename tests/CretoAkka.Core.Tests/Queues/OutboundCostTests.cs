@@ -140,6 +140,10 @@ public class OutboundCostTests
             new() { Lane = "slot" },
             new() { Instance = 1 },
             new() { ExpiresAt = TimeSpan.Zero },
+            new() { IsReserved = true },
+            new() { IsRelayed = true },
+            new() { ExpiresAt = TimeSpan.Zero, ExpiresByAge = true },
+            new() { Reply = Enum.GetValues<ReplyKind>()[^1] },
         ];
 
         Assert.Equal(typeof(MessageLabel).GetProperties().Length, labels.Length);

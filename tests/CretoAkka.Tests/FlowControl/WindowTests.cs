@@ -57,8 +57,8 @@ public sealed class WindowTests : VirtualNetworkTest
     [InlineData(null, 7)]
     [InlineData(int.MaxValue, 7)]
     [InlineData(50_000, 5)]
-    [InlineData(0, 3)] // The peer announces no limit.
-    [InlineData(-1, 3)]
+    [InlineData(0, 1)] // No node announces such a limit, so frames get their smallest size.
+    [InlineData(-1, 1)]
     [Trait("Decision", "D18")]
     public void Frames_to_a_fast_peer_grow_to_76_KiB_or_to_what_it_says_that_it_takes(int? said, int messages)
     {

@@ -115,7 +115,7 @@ public sealed class MessageLedgerTests : VirtualNetworkTest
             Network.Tell("a", new SessionProtocol.Unknown("b"));
         var proof = new SessionProtocol.Proof(new byte[32], new byte[64]);
         for (var i = 0; i < 4; i++)
-            Network.Tell("a", new SessionProtocol.Hello("b", 1, 2, 3, 1, 1) { Proof = proof });
+            Network.Tell("a", new SessionProtocol.Hello("b", 1, 2, 3, 5, 5) { Proof = proof });
         Network.Settle();
 
         Assert.Equal(2, await scrape.Of(B, "session_anomalies_total", "kind=wrong-nonce"));

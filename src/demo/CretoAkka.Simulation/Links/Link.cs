@@ -169,6 +169,8 @@ internal sealed class Link : IPeerWay<Parcel>
 
     // The link's transport, and its callbacks for message outcomes.
 
+    bool IPeerWay<Parcel>.IsUp => true;
+
     TimeSpan IPeerWay<Parcel>.Turn => _host.TurnAt(_peer);
 
     ulong IPeerWay<Parcel>.NextNonce() => _host.NextNonce();
@@ -192,6 +194,15 @@ internal sealed class Link : IPeerWay<Parcel>
     void IPeerWay<Parcel>.Ended(Pending<Parcel> message, PendingOutcome outcome) => Books.Ended(message, outcome);
 
     void IPeerWay<Parcel>.Ended(IReadOnlyList<Ended<Parcel>> messages) => Books.Ended(messages);
+
+    // A simulated peer always has a target, and can read every message.
+    void IPeerWay<Parcel>.Undelivered(Pending<Parcel> message, DeliveryStatus status)
+    {
+    }
+
+    void IPeerWay<Parcel>.Deferred(Deferral why)
+    {
+    }
 }
 
 /// <summary>The services that a link needs from its node.</summary>

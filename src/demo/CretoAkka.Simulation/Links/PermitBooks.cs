@@ -165,6 +165,19 @@ internal sealed class PermitBooks(CircuitGate gate, ICircuitDoor<Admission> prob
         CheckIgnored(before);
     }
 
+    void ICircuitDoor<CheckedPermit>.FailByStuckTarget(CheckedPermit permit, TimeSpan? latency, TimeSpan now)
+    {
+        var before = Settle(permit);
+        probes.FailByStuckTarget(permit.Admission, latency, now);
+        CheckIgnored(before);
+    }
+
+    bool ICircuitDoor<CheckedPermit>.IsDebugging => false;
+
+    void ICircuitDoor<CheckedPermit>.ForgetLatencies() => probes.ForgetLatencies();
+
+    void ICircuitDoor<CheckedPermit>.OnPingUnanswered(TimeSpan now) => probes.OnPingUnanswered(now);
+
     void ICircuitDoor<CheckedPermit>.FailBySilence(CheckedPermit permit, TimeSpan waited, TimeSpan now)
     {
         var before = Settle(permit);

@@ -33,7 +33,7 @@ public sealed class StartOrderTests
         Assert.Null(circuits.FindPeer("outsider"));
 
         void SayHello(string from) => provider.ResolveActorRef($"akka://a{entry}")
-            .Tell(new Hello(from, Nonce: 1, Incarnation: 1, Ping: 1, LowestVersion, WireVersion), answers);
+            .Tell(new Hello(from, Nonce: 1, Incarnation: 1, Ping: 1, WireVersion, WireVersion), answers);
 
         // The starting thread logs this line before it declares the members.
         void CallDuringStart(object line)

@@ -20,8 +20,8 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
 
     /// <summary>Verifies a signed hello, and creates the signed answer.</summary>
     /// <returns>
-    /// The answer. Null if the signature is invalid, or if the hello has an unusable version or key, or contradicts an
-    /// earlier hello of the same session.
+    /// The answer. Null if the signature is invalid, or if the hello has an unusable key, or contradicts an earlier
+    /// hello of the same session.
     /// </returns>
     public Welcome? Answer(Hello m)
     {
@@ -35,13 +35,11 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
         // Every carrier gets a path's ping, so it proposes nothing. An answer without a key also shows the sender of a
         // session that has ended that it must begin another.
         if (known is null && (sessions.HasEnded(m.Nonce) || PathPings.Includes(m.Ping)))
-            return CommonVersion(m.LowestVersion, m.HighestVersion) is { } version
-                ? Sign(handshake, m.Ping, version, ownKey: default)
-                : null;
+            return Sign(handshake, m.Ping, ownKey: default);
         if ((known ?? Propose(handshake)) is not { } session)
             return null;
         (session.Hello, session.HighestPing) = (m, Math.Max(session.HighestPing, m.Ping));
-        return Sign(handshake, m.Ping, session.Version, session.OwnKey);
+        return Sign(handshake, m.Ping, session.OwnKey);
     }
 
     /// <summary>Forgets all sessions, unless the active one still verifies with the peer's current key.</summary>
@@ -101,10 +99,10 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
         _own = null;
     }
 
-    private Welcome Sign(HandshakeData handshake, long ping, int version, ReadOnlyMemory<byte> ownKey) =>
-        new(node.Name, handshake.Nonce, node.Incarnation, ping, version)
+    private Welcome Sign(HandshakeData handshake, long ping, ReadOnlyMemory<byte> ownKey) =>
+        new(node.Name, handshake.Nonce, node.Incarnation, ping, WireVersion)
         {
-            Proof = new(ownKey, by.Sign(handshake.Welcome(ping, node.Incarnation, version, ownKey.Span))),
+            Proof = new(ownKey, by.Sign(handshake.Welcome(ping, node.Incarnation, WireVersion, ownKey.Span))),
         };
 
     private AgreedKeys? Find(ulong nonce) => sessions.Find(nonce)?.Proof;
@@ -113,19 +111,17 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
     {
         _own ??= by.BeginExchange();
         var key = _own.PublicKey;
-        if (CommonVersion(handshake.LowestVersion, handshake.HighestVersion) is not { } version
-            || _own.Agree(handshake.Key.Span) is not { } secret)
+        if (_own.Agree(handshake.Key.Span) is not { } secret)
             return null;
-        var keys = handshake.Keys(secret, node.Incarnation, version, key.Span);
-        var agreed = new AgreedKeys(handshake, version, key, keys);
+        var keys = handshake.Keys(secret, node.Incarnation, WireVersion, key.Span);
+        var agreed = new AgreedKeys(handshake, key, keys);
         sessions.Propose(handshake.Nonce, handshake.Incarnation, agreed);
         return agreed;
     }
 }
 
 /// <summary>The result of a signed handshake, and the numbers by which replays are recognized.</summary>
-internal sealed record AgreedKeys(
-    HandshakeData HandshakeData, int Version, ReadOnlyMemory<byte> OwnKey, SessionKeys Keys)
+internal sealed record AgreedKeys(HandshakeData HandshakeData, ReadOnlyMemory<byte> OwnKey, SessionKeys Keys)
 {
     /// <summary>The number of the latest hop of a detour, or 0 if none has arrived.</summary>
     public long LastDetoured { get; set; }

@@ -5,9 +5,9 @@ namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>Which messages share a frame, how large chunks are, and when one class waits for another.</summary>
 [Trait("Decision", "D15")]
-public sealed class OrderedFrameBuilderTests : OrderedLinkWorld
+public sealed class FrameBuilderTests : LinkWorld
 {
-    public OrderedFrameBuilderTests() => Open();
+    public FrameBuilderTests() => Open();
 
     [Fact]
     public void Each_class_has_its_own_frames_and_sequence_numbers_and_higher_classes_leave_first()
@@ -79,13 +79,13 @@ public sealed class OrderedFrameBuilderTests : OrderedLinkWorld
 
         Assert.Equal(
             [new(0, 64, 500 * Kilobyte), new(64, expected * Kilobyte, 500 * Kilobyte)],
-            Frames.Select(frame => frame.Position!.Chunk).Where(chunk => chunk is not null).Take(2));
+            Frames.Select(frame => frame.Position.Chunk).Where(chunk => chunk is not null).Take(2));
     }
 
     [Fact]
     public void Bulk_chunks_grow_with_their_window_up_to_the_largest_frame()
     {
-        Link.Follow(Policy with
+        Link.ApplySettings(Policy with
         {
             WindowMaxBytes = 1024 * Kilobyte,
             FrameMaxBytes = 40 * Kilobyte,
@@ -95,7 +95,7 @@ public sealed class OrderedFrameBuilderTests : OrderedLinkWorld
         while (!Ends.ContainsKey("state"))
             Acknowledge();
 
-        Assert.Equal(40 * Kilobyte, Frames.Max(frame => frame.Position!.Chunk?.Length));
+        Assert.Equal(40 * Kilobyte, Frames.Max(frame => frame.Position.Chunk?.Length));
     }
 
     [Fact]
@@ -122,7 +122,7 @@ public sealed class OrderedFrameBuilderTests : OrderedLinkWorld
         Acknowledge();
 
         Assert.Equal(
-            [(5, 5), (0, 0), (6, 2), (1, 0)], Frames.Select(frame => (frame.Messages.Length, frame.Position!.Weight)));
+            [(5, 5), (0, 0), (6, 2), (1, 0)], Frames.Select(frame => (frame.Messages.Length, frame.Position.Weight)));
     }
 
     [Theory]
@@ -227,7 +227,7 @@ public sealed class OrderedFrameBuilderTests : OrderedLinkWorld
         Exchange(T);
 
         Assert.Equal(
-            [0, 16, 0, 16, 32], Frames.Select(frame => frame.Position!.Chunk?.Offset / Kilobyte).OfType<int>());
+            [0, 16, 0, 16, 32], Frames.Select(frame => frame.Position.Chunk?.Offset / Kilobyte).OfType<int>());
         Assert.Equal(["state"], Peer.Delivered);
     }
 
@@ -346,10 +346,10 @@ public sealed class OrderedFrameBuilderTests : OrderedLinkWorld
     [Fact]
     public void Chunks_may_exceed_the_frame_size_on_a_transport_whose_other_frames_do_not_grow()
     {
-        Link.Follow(Policy with { WindowBytes = 1024 * Kilobyte, ChunkMaxBytes = 76 * Kilobyte });
+        Link.ApplySettings(Policy with { WindowBytes = 1024 * Kilobyte, ChunkMaxBytes = 76 * Kilobyte });
         Send("large", 100 * Kilobyte);
 
-        Assert.Equal([76 * Kilobyte, 24 * Kilobyte], Frames.Select(frame => frame.Position!.Chunk!.Value.Length));
+        Assert.Equal([76 * Kilobyte, 24 * Kilobyte], Frames.Select(frame => frame.Position.Chunk!.Value.Length));
     }
 
     [Fact]

@@ -9,9 +9,9 @@ namespace CretoAkka.Core.Tests.Links;
 /// trace from the output of the failed test.
 /// </summary>
 [Trait("Decision", "D29")]
-public sealed class OrderedTraceTests : OrderedLinkWorld
+public sealed class StreamTraceTests : LinkWorld
 {
-    public OrderedTraceTests() => Open();
+    public StreamTraceTests() => Open();
 
     [Fact]
     public void After_a_loss_everything_from_the_first_missing_message_on_is_sent_again()
