@@ -12,13 +12,10 @@ internal sealed class PayloadReader(ExtendedActorSystem system, MessageFormats f
     /// </summary>
     public object? Read(in Payload payload, out string? refusal)
     {
-        if (DualPayload.CheckedFormOf(payload, out var isFallback) is not { } checkedForm)
+        if (DualPayload.CheckedFormOf(payload) is not { } checkedForm)
             return ReadForm(payload, depth: 0, isNested: false, out refusal);
-        if (!trustsPeers)
-            return ReadForm(checkedForm, depth: 0, isNested: true, out refusal);
-        var (first, second) = isFallback ? (payload, checkedForm) : (checkedForm, payload);
-        return ReadForm(first, depth: 0, isNested: !isFallback, out refusal)
-            ?? ReadForm(second, depth: 0, isNested: isFallback, out refusal);
+        return ReadForm(checkedForm, depth: 0, isNested: true, out refusal)
+            ?? (trustsPeers ? ReadForm(payload, depth: 0, isNested: false, out refusal) : null);
     }
 
     private object? ReadForm(in Payload payload, int depth, bool isNested, out string? refusal)
@@ -74,6 +71,8 @@ internal sealed class PayloadReader(ExtendedActorSystem system, MessageFormats f
             return ReadSuccess(payload.Data, depth + 1, out refusal);
         if (payload.Manifest == RefusedReply.Manifest)
             return new RefusedReply(ReadText(payload)).Shortened();
+        if (trustsPeers)
+            formats.RegisterByName(payload.Manifest);
         if (formats.Json.Types.Find(payload.Manifest, out refusal) is not { } type)
             return null;
         var format = formats.Of(type);

@@ -7,11 +7,9 @@ using CretoAkka.Tests.Support.Virtual;
 
 namespace CretoAkka.Tests.Payloads;
 
-/// <summary>
-/// Values exchanged with version 1.0.0, which writes and reads them with Akka's serializers if it trusts its peers.
-/// </summary>
+/// <summary>Values that nodes exchange with <c>trusted-peers = on</c>.</summary>
 [Trait("Decision", "D18")]
-public sealed class MixedGroupTests() : CodecTest("""
+public sealed class TrustingNodeTests() : CodecTest("""
     akka.actor.provider = remote
     akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
     """)
@@ -29,13 +27,7 @@ public sealed class MixedGroupTests() : CodecTest("""
     [Theory]
     [MemberData(nameof(Values))]
     [Trait("Category", "Long")]
-    public void A_trusting_older_node_reads_a_value_as_it_did_before(object value) =>
-        AssertSame(ReadByAkka(WriteByAkka(value)), ReadByAkka(Write(Trusting, value)));
-
-    [Theory]
-    [MemberData(nameof(Values))]
-    [Trait("Category", "Long")]
-    public void A_value_of_a_trusting_older_node_is_read_as_before(object value) =>
+    public void A_value_in_akkas_form_is_read_as_akka_reads_it(object value) =>
         AssertSame(ReadByAkka(WriteByAkka(value)), Trusting.Read(WriteByAkka(value)));
 
     [Theory]
@@ -48,20 +40,32 @@ public sealed class MixedGroupTests() : CodecTest("""
     }
 
     [Fact]
-    public void A_trusting_receiver_reads_a_list_whose_elements_only_the_sender_has_registered()
-    {
-        var written = Write(Trusting, new List<Vote> { new(1) });
+    public void A_trusting_receiver_reads_types_that_only_the_sender_has_registered() => Assert.All(
+        (object[])[new Vote(1), new List<Vote> { new(1) }, new Ballot(Role.Leader, new(2)), Role.Leader],
+        message =>
+        {
+            var written = Write(Trusting, message);
 
-        AssertSame(new List<Vote> { new(1) }, new PayloadCodec(Node, 1000, trustsPeers: true).Read(written));
-        Assert.Null(new PayloadCodec(Node, 1000).Read(written));
-    }
+            AssertSame(message, new PayloadCodec(Node, 1000, trustsPeers: true).Read(written));
+            Assert.Null(new PayloadCodec(Node, 1000).Read(written));
+        });
+
+    [Theory]
+    [InlineData("Unknown.Type")]
+    [InlineData("[[")]
+    [InlineData("Akka.Actor.PoisonPill")]
+    [InlineData("CretoAkka.Tests.Payloads.TrustingNodeTests+Local")]
+    public void A_trusting_receiver_refuses_a_name_that_is_no_message(string name) => Assert.Null(
+        new PayloadCodec(Node, 1000, trustsPeers: true).Read(new(1, PayloadCodec.JsonMessage, name, "{}"u8.ToArray())));
 
     [Fact]
-    public void A_value_that_fits_only_in_one_form_is_sent_as_before()
+    public void A_value_is_sent_as_JSON_even_if_the_application_has_replaced_akkas_default_serializer()
     {
-        string[] large = [new('x', 90_000)];
+        var plain = new PlainSerializer(Node);
+        Node.Serialization.AddSerializer("plain", plain);
+        Node.Serialization.AddSerializationMap(typeof(object), plain);
 
-        Assert.Equal(large, ReadByAkka(Write(Trusting, large)));
+        Assert.All((object[])[1.5m, Guid.AllBitsSet], AssertTrustChangesNothing);
     }
 
     [Fact]
@@ -128,4 +132,8 @@ public sealed class MixedGroupTests() : CodecTest("""
     }
 
     private sealed record Vote(int View);
+
+    private sealed record Ballot(Role By, Vote Vote);
+
+    private sealed record Local : INoSerializationVerificationNeeded;
 }

@@ -9,10 +9,7 @@ namespace CretoAkka.References;
 /// </summary>
 internal static class PathHeader
 {
-    /// <summary>
-    /// The serializer ID that marks a message with this header. An older node has no such serializer, so it reports the
-    /// message as unreadable instead of giving it to its target.
-    /// </summary>
+    /// <summary>The serializer ID that marks a message with this header.</summary>
     public const int Number = 38_274;
 
     /// <summary>Returns the serializer ID and the manifest of a message, with a header if there is a path.</summary>
