@@ -108,7 +108,7 @@ internal sealed class MessagePicker<TItem>(
             if (Mailbox == MailboxState.Stuck || (of == MessageClass.Bulk && !MayProbeWithBulk))
                 return null;
             if (of == MessageClass.Normal && !Queue.IsHolding)
-                return Queue.OrderedRateLimitedHead;
+                return Queue.RateLimitedHead;
         }
         return Queue.HeadOf(of) is { } head && !Queue.HoldOf(of).Holds(head) ? head : null;
     }

@@ -39,13 +39,9 @@ export function positionOf(circuit) {
   return circuit.mode === "ObserveOnly" ? positions.observed : positions.closed;
 }
 
-// Older nodes do not send "reach".
-export const isReached = (circuit) =>
-  circuit.reach ? circuit.reach === "Reached" : circuit.state === "Closed" && !circuit.suspected;
+export const isReached = (circuit) => circuit.reach === "Reached";
 
-// Older nodes do not send "trouble".
-export const isTroubled = (circuit) =>
-  Boolean(circuit.trouble) || (!circuit.client && (circuit.state !== "Closed" || circuit.suspected));
+export const isTroubled = (circuit) => Boolean(circuit.trouble);
 
 // Clients come and go, so the headline does not count them.
 export const withoutClients = (circuits) => circuits.filter((circuit) => !circuit.client);
@@ -66,10 +62,10 @@ export const worst = (a, b) =>
 
 const byTime = (a, b) => (a && b ? Date.parse(a) - Date.parse(b) : 0);
 
-// Empty unless it has stopped answering. Older nodes do not send "silentFor".
+// Empty unless it has stopped answering.
 export const silence = ({ silentFor }) => (silentFor ? `silent for ${time(silentFor)}` : "");
 
-// Empty unless it is reached through another member. Older nodes do not send "via".
+// Empty unless it is reached through another member.
 export const detour = ({ via }) => (via ? `via ${via}` : "");
 
 // Its p50 and p99. Those of a silent peer are from before its silence, and would look like measurements of now.
@@ -122,5 +118,5 @@ const words = {
 
 export const wordOf = (entry) => words[entry.word] ?? entry.word;
 
-// The cause of an entry or a trouble. Older nodes send only its name.
+// The cause of an entry or a trouble. Some entries have only a cause, which is then in words.
 export const whyOf = ({ why, cause }) => why ?? (cause === "None" ? "" : cause);

@@ -3,7 +3,7 @@
 import { bytes, count, percent, rate, time } from "./format.js";
 import { latencies, undelivered } from "./circuit.js";
 
-// Older nodes do not send every value, and a new peer has no last minute yet.
+// A new peer has no last minute yet.
 const shown = (value, format) => (Number.isFinite(value) ? format(value) : "–");
 const perSecond = (number) => `${bytes(Math.round(number))}/s`;
 

@@ -58,13 +58,10 @@ internal static class CircuitText
         return Printable(host.Length == path.Length ? "" : host.Split('/')[0]);
     }
 
-    /// <summary>The cause of the peer's trouble in words. An older node reports only the name of a cause.</summary>
+    /// <summary>The cause of the peer's trouble in words.</summary>
     public static string Cause(CircuitReport circuit) => Printable(circuit switch
     {
         { Trouble.Why: { } why } => why,
-        { Evidence: { } evidence } => evidence,
-        { Trouble: { Cause: not ("" or "None") and var cause, Failure: { } failure } } => $"{cause} ({failure})",
-        { Trouble.Cause: not ("" or "None") and var cause } => cause,
         { Cause: "None" } or { State: "Closed" } => "",
         _ => circuit.Cause,
     });

@@ -34,8 +34,8 @@ internal sealed record NodeReading
     /// <summary>The URL of the runbook. Empty if the node's version does not report it.</summary>
     public string Runbook { get; set; } = "";
 
-    /// <summary>The path of the live page. Older nodes do not report it, and usually have the default.</summary>
-    public string Page { get; set; } = "/circuits";
+    /// <summary>The path of the live page.</summary>
+    public string Page { get; set; } = "";
 
     /// <summary>Replaces the default runbook, which is a file of the repository, by the node's own copy.</summary>
     public NodeReading WithRunbookOf(NodeUrl node) => Runbook == DashboardSettings.ReadOnly.Runbook
@@ -110,8 +110,7 @@ internal sealed record CircuitReport
 
     public double Timeout { get; set; }
 
-    /// <summary>Null on older nodes, whose calls get <see cref="Timeout"/>.</summary>
-    public double? CallTimeout { get; set; }
+    public double CallTimeout { get; set; }
 
     public double? SessionTimeout { get; set; }
 

@@ -37,7 +37,7 @@ internal sealed class PeerListing
         new("changes in", 10, view => CircuitText.Time(view.Circuit.ChangesIn), view => view.Circuit.ChangesIn >= 0),
         new("failures", 12, view => CircuitText.Failures(view.Circuit)),
         new("session timeout", 11, view => CircuitText.Time(view.Circuit.SessionTimeout), GetsMessages),
-        new("call timeout", 13, view => CircuitText.Time(view.Circuit.CallTimeout ?? view.Circuit.Timeout)),
+        new("call timeout", 13, view => CircuitText.Time(view.Circuit.CallTimeout)),
         new("p50", 14, view => CircuitText.Latency(view.Circuit, view.Circuit.LatencyP50)),
         new("trips", 15, view => CircuitText.Text($"{view.Circuit.Trips}")),
     ];

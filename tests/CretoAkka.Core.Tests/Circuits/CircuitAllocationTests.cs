@@ -19,7 +19,7 @@ public class CircuitAllocationTests
             "neutral" => CircuitInput.Ignore(1),
             "admission" => CircuitInput.Admit(TimeSpan.FromSeconds(1)),
             "stale" => CircuitInput.Fail(0),
-            "reported success" => CircuitInput.ReportSuccess(),
+            "reported success" => CircuitInput.ReportSuccess(TimeSpan.Zero),
             _ => CircuitInput.Tick,
         });
     }

@@ -199,7 +199,7 @@ public class CircuitBackoffTests
         while (play.Circuit.Deadline != TimeSpan.MaxValue && exponent++ < 10)
         {
             play.Fails(5);
-            play.Do(CircuitInput.Answer(play.Circuit.Generation));
+            play.Do(CircuitInput.Answer(play.Circuit.Generation, TimeSpan.Zero));
             play.Admit();
             play.Fail();
         }

@@ -119,9 +119,9 @@ internal sealed class CircuitModel
     {
         if (State == CircuitState.Closed)
             CallFailures = 0;
-        if (State != CircuitState.HalfOpen || e.Time == null)
+        if (State != CircuitState.HalfOpen)
             return CircuitReply.Recorded;
-        if (e.Time < _began)
+        if (e.Time.GetValueOrDefault() < _began)
             return CircuitReply.Stale;
         if (!_sessionSilent)
             ProbesGood++;

@@ -43,7 +43,7 @@ public class CircuitReportTests
     {
         var play = new Played().Fails(4);
 
-        Assert.Equal(CircuitReply.Recorded, play.Do(CircuitInput.ReportSuccess()).Reply);
+        Assert.Equal(CircuitReply.Recorded, play.Do(CircuitInput.ReportSuccess(play.Now)).Reply);
 
         Assert.Equal(0, play.Circuit.FailureRuns.Calls);
     }
@@ -55,7 +55,7 @@ public class CircuitReportTests
         var before = play.Circuit;
 
         Assert.Equal(CircuitReply.Recorded, play.Do(CircuitInput.ReportFailure(play.Now)).Reply);
-        Assert.Equal(CircuitReply.Recorded, play.Do(CircuitInput.ReportSuccess()).Reply);
+        Assert.Equal(CircuitReply.Recorded, play.Do(CircuitInput.ReportSuccess(play.Now)).Reply);
 
         Assert.Same(before, play.Circuit);
     }
@@ -139,18 +139,6 @@ public class CircuitReportTests
 
         for (var i = 0; i < 1000; i++)
             Assert.Equal(CircuitReply.Stale, play.Do(CircuitInput.ReportSuccess(play.Now - Played.Instant)).Reply);
-
-        Assert.Same(before, play.Circuit);
-    }
-
-    [Fact]
-    public void Reported_successes_whose_start_is_unknown_never_close_a_half_open_circuit()
-    {
-        var play = new Played(new CircuitPolicy { SuccessThreshold = 1 }).HalfOpened();
-        var before = play.Circuit;
-
-        for (var i = 0; i < 10; i++)
-            Assert.Equal(CircuitReply.Recorded, play.Do(CircuitInput.ReportSuccess()).Reply);
 
         Assert.Same(before, play.Circuit);
     }

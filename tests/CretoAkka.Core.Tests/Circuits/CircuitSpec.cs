@@ -35,7 +35,6 @@ internal static class CircuitSpec
             .Action("Ignore", HasPermit, steps.Ignore)
             .Action("Late", Outcomes, (s, _) => s.Aged, (s, _) => steps.Stale(s))
             .Action("Unpermitted", Outcomes, (s, _) => !HasPermit(s), (s, _) => steps.Stale(s))
-            .Action("ReportSuccess", steps.ReportSuccess)
             .Action("ReportFreshSuccess", steps.ReportFreshSuccess)
             .Action("ReportOldSuccess", steps.ReportOldSuccess)
             .Action("ReportFailure", steps.ReportFailure)
@@ -193,7 +192,7 @@ internal static class CircuitSpec
         .Fault("the clock opens", "Tick", (b, a) => b.Is(Closed), (_, s) => steps.Trip(s, TransitionCause.FailureRate));
 
     private static Spec<SpecState> ReportFaults(Spec<SpecState> spec, SpecSteps steps) => spec
-        .Fault("a reported success closes", "ReportSuccess",
+        .Fault("a reported success closes", "ReportOldSuccess",
             (b, a) => b.At == HalfOpen,
             (_, s) => SpecSteps.Enter(s, Closed, CircuitMode.Automatic, TransitionCause.ProbesSucceeded))
         .Fault("a late success counts", "ReportOldSuccess",
@@ -284,7 +283,7 @@ internal static class CircuitSpec
         .Never("D7-CLOCK", "Nor does the clock open what is closed.", "Tick", (b, a) => b.At == Closed && a.At == Open);
 
     private static Spec<SpecState> Reports(Spec<SpecState> spec) => spec
-        .Never("D8-SUCCESS", "A reported success whose start is unknown changes no state.", "ReportSuccess",
+        .Never("D8-SUCCESS", "A reported success of earlier work changes no state.", "ReportOldSuccess",
             (b, a) => a.At != b.At)
         .Rule("D8-PROOF", "One of something started in this generation counts like a probe's.", "ReportFreshSuccess",
             (b, a) => b.At == HalfOpen, (b, a) => a.At == Closed || a.Good == b.Good + 1)

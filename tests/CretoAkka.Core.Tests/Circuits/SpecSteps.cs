@@ -59,7 +59,7 @@ internal sealed class SpecSteps(SpecNumbers numbers)
     public SpecState Ignore(SpecState s) =>
         s.At == CircuitState.HalfOpen ? Say(s) with { Out = s.Out - 1 } : Say(s);
 
-    public SpecState ReportSuccess(SpecState s) => s.At == CircuitState.Closed ? Say(s) with { Run = 0 } : Say(s);
+    private static SpecState ReportSuccess(SpecState s) => s.At == CircuitState.Closed ? Say(s) with { Run = 0 } : Say(s);
 
     public SpecState ReportFreshSuccess(SpecState s)
     {

@@ -132,7 +132,7 @@ public sealed class OutboundLinkTests : LinkWorld
         List<double> intervals = [];
         for (var i = 0; i < 6; i++)
         {
-            Command(CircuitInput.Answer(Circuit.Generation));
+            Command(CircuitInput.Answer(Circuit.Generation, TimeSpan.Zero));
             Command(failure());
             intervals.Add((Link.NextDue(Now)!.Value - Now).TotalSeconds);
         }

@@ -68,7 +68,7 @@ public sealed class PenaltyTests : LinkWorld
     {
         for (var i = 0; i < 5; i++)
             Cycle(closed: 2.5, open: 2);
-        Command(CircuitInput.Answer(Circuit.Generation));
+        Command(CircuitInput.Answer(Circuit.Generation, TimeSpan.Zero));
         var pings = Hellos.Count;
         Command(CircuitInput.ForceOpen());
         Pass(2 * T);

@@ -29,7 +29,7 @@ public sealed class RateLimitTests : LinkWorld
     {
         Trip();
         Send(Many(4), Batch);
-        Command(CircuitInput.Answer(Circuit.Generation));
+        Command(CircuitInput.Answer(Circuit.Generation, TimeSpan.Zero));
         Command(LostProbe());
         Send("waits", Batch);
 

@@ -74,7 +74,7 @@ public sealed class ReconnectionTests : LinkWorld
     {
         Turn = T / 5;
         Trip();
-        Command(CircuitInput.Answer(Circuit.Generation));
+        Command(CircuitInput.Answer(Circuit.Generation, TimeSpan.Zero));
         Command(LostProbe());
         var before = Hellos.Count;
         Pass(T * 1.9);

@@ -5,8 +5,6 @@ namespace CretoAkka.Core.Tests.Queues;
 [Trait("Decision", "D14")]
 public class OutboundClassTests : OutboundQueueFixture
 {
-    private const int Frame = TricklePace.FrameBytes;
-
     [Fact]
     public void Critical_goes_before_normal_and_normal_before_bulk()
     {
@@ -46,15 +44,14 @@ public class OutboundClassTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void A_rate_limited_send_takes_critical_messages_then_the_lowest_instance_then_those_without_a_lane_and_never_bulk()
+    public void A_rate_limited_send_takes_the_lowest_instance_first_but_no_message_without_a_key_early()
     {
         Add("loose");
-        AddInstance("nine", 9);
-        AddInstance("seven", 7, "view");
+        AddInstance("eight", 8);
+        Add("nine", Vote(9));
+        Add("seven", Vote(7));
         AddOf(MessageClass.Bulk, "chunk");
-        AddOf(MessageClass.Critical, "vital");
-        Assert.Equal(["vital", "seven", "nine", "loose"], Trickle(Frame));
-        Assert.Empty(Trickle(Frame));
+        Assert.Equal(["seven", "loose", "eight", "nine"], TakeRateLimited().Select(m => m.Item));
     }
 
     [Fact]
@@ -63,39 +60,21 @@ public class OutboundClassTests : OutboundQueueFixture
         AddVersion("old", 1);
         AddVersion("other", 1, "other key");
         AddVersion("new", 2);
-        Assert.Equal(["new", "other"], Trickle(Frame));
-    }
-
-    [Fact]
-    public void A_rate_limited_send_respects_its_limits_in_bytes_and_messages()
-    {
-        Add("a", bytes: 20);
-        Add("b", bytes: 20);
-        Add("c", bytes: 1);
-        Assert.Equal(["a"], Trickle(39));
-        Assert.Equal(["b"], Trickle(100, messages: 1));
-        Assert.Empty(Trickle(0));
-        Assert.Equal(["c"], Trickle(1));
-    }
-
-    [Fact]
-    public void A_first_message_larger_than_the_batch_is_sent_alone()
-    {
-        AddOf(MessageClass.Critical, "vital", 100);
-        AddOf(MessageClass.Critical, "small", 0);
-        Assert.Equal(["vital"], Trickle(50));
+        Assert.Equal(["new", "other"], TakeRateLimited().Select(m => m.Item));
     }
 
     [Fact]
     public void A_lost_message_of_a_rate_limited_send_returns_to_its_position()
     {
-        AddInstance("nine", 9);
-        AddInstance("eight", 8);
-        Assert.Equal(["eight", "nine"], Trickle(Frame));
-        Queue.RequeueAll(Start);
+        Add("nine", Vote(9));
+        Add("eight", Vote(8));
+        var sent = TakeRateLimited();
+        Assert.Equal(["eight", "nine"], sent.Select(m => m.Item));
+        Queue.Requeue(sent, Start);
         Assert.Equal(["nine", "eight"], TakeAll());
     }
 
-    private IEnumerable<string> Trickle(int bytes, int messages = int.MaxValue) =>
-        Queue.TakeTrickle(bytes, messages).Select(m => m.Item);
+    private static MessageLabel Vote(int instance) => new() { Key = $"{instance}", Lane = "slot", Instance = instance };
+
+    private List<Pending<string>> TakeRateLimited() => Queue.DequeueRateLimited(int.MaxValue);
 }

@@ -81,10 +81,10 @@ public class OutboundCostTests
     [InlineData(100)]
     public void The_cost_of_a_rate_limited_send_is_proportional_to_the_messages_it_takes(int taken)
     {
-        Fill(i => Scattered(i));
+        Fill(i => Scattered(i) with { Key = $"{i}" });
         var steps = _queue.Steps;
         Assert.Equal(Enumerable.Range(0, taken).Select(n => (long)n),
-            _queue.TakeTrickle(taken).Select(m => m.Label.Instance));
+            _queue.DequeueRateLimited(taken).Select(m => m.Label.Instance));
         Assert.InRange((_queue.Steps - steps) / (double)taken, 1, 20);
     }
 
@@ -99,10 +99,9 @@ public class OutboundCostTests
     public void The_cost_of_a_new_incarnation_is_proportional_to_the_messages_in_flight()
     {
         Fill(i => InOrder(i));
-        for (var i = 0; i < 100; i++)
-            _queue.TryDequeue(out _);
+        var sent = _queue.DequeueNext(100);
         var steps = _queue.Steps;
-        Assert.Empty(_queue.RequeueAll(TimeSpan.Zero));
+        Assert.Empty(_queue.Requeue(sent, TimeSpan.Zero));
         Assert.InRange((_queue.Steps - steps) / 100.0, 1, 100);
     }
 
@@ -169,11 +168,10 @@ public class OutboundCostTests
             var expiry = TimeSpan.FromSeconds(i % 7 + 1);
             Add(i, Scattered(i % 400) with { Key = $"{i % 300}", Version = i, ExpiresAt = expiry });
         }
-        for (var i = 0; i < 100; i++)
-            _queue.TryDequeue(out _);
-        _queue.TakeTrickle(10);
+        var sent = _queue.DequeueNext(100);
+        sent.AddRange(_queue.DequeueRateLimited(10));
         _queue.AdvanceWatermark("slot", 50);
-        _queue.RequeueAll(TimeSpan.Zero);
+        _queue.Requeue(sent, TimeSpan.Zero);
         _queue.TryDequeue(out _);
         _queue.ExpireInFlight(TimeSpan.FromSeconds(8));
         _queue.Expire(TimeSpan.FromSeconds(4));
@@ -185,7 +183,7 @@ public class OutboundCostTests
         + _queue.Stats(MessageClass.Normal).Waiting
         + (_queue.IsBusy ? 1 : 0)
         + _queue.Expire(TimeSpan.Zero).Count + _queue.AdvanceWatermark("slot", -1).Count
-        + _queue.Head!.Bytes + _queue.TakeTrickle(0).Count + _queue.NextExpiry!.Value.Ticks;
+        + _queue.Head!.Bytes + _queue.RateLimitedHead!.Bytes + _queue.NextExpiry!.Value.Ticks;
 
     [Fact]
     public void A_key_without_pending_messages_is_released()

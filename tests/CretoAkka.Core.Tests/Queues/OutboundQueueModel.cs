@@ -50,13 +50,13 @@ public class OutboundQueueModel
         {
             case < 45: Enqueue(a, b, c); break;
             case < 62: Dequeue(); break;
-            case < 67: Trickle(a, b); break;
+            case < 67: DequeueRateLimited(); break;
             case < 75: Requeue(a); break;
             case < 86: End(a, b); break;
             case < 91: Advance(a, b); break;
             case < 95: Expire(); break;
             case < 97: DropOldest(); break;
-            case < 99: RequeueAll(); break;
+            case < 99: Requeue(bits: -1); break;
             default: EndAll(a); break;
         }
         AssertSame();
@@ -97,12 +97,8 @@ public class OutboundQueueModel
         FastAssert.Equal(_model.Dequeue()?.Number, message?.Item);
     }
 
-    private void Trickle(int a, int b)
-    {
-        var (bytes, messages) = (a, b % 4 == 0 ? 2 : int.MaxValue);
-        FastAssert.Equal(_model.Trickle(bytes, messages).Select(m => m.Number),
-            _queue.TakeTrickle(bytes, messages).Select(m => m.Item));
-    }
+    private void DequeueRateLimited() => Assert.Equal(
+        _model.DequeueRateLimited()?.Number, _queue.DequeueRateLimited(1).SingleOrDefault()?.Item);
 
     // Requeues the in-flight messages that the bit mask selects. Also passes a message that is not in flight, which the
     // queue must ignore.
@@ -147,12 +143,6 @@ public class OutboundQueueModel
         _model.DropOldest(_now);
         if (_queue.DropOldest(_now) is { } dropped)
             Tell([dropped]);
-    }
-
-    private void RequeueAll()
-    {
-        _model.RequeueAll(_now);
-        Tell(_queue.RequeueAll(_now));
     }
 
     private void EndAll(int a)

@@ -106,15 +106,15 @@ public class OutboundSupersedeTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void RequeueAll_returns_only_the_newest_version_of_each_key()
+    public void Only_the_newest_version_of_each_key_is_requeued()
     {
         AddVersion("one", 1);
-        Take();
+        var one = Take();
         AddVersion("two", 2);
-        Take();
+        var two = Take();
         AddVersion("three", 3);
-        Take();
-        Assert.Equal(Superseded("one", "two"), Told(Queue.RequeueAll(Start)));
+        var three = Take();
+        Assert.Equal(Superseded("one", "two"), Told(Queue.Requeue([one, two, three], Start)));
         Assert.Equal(["three"], TakeAll());
     }
 

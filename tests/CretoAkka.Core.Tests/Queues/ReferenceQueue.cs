@@ -77,21 +77,13 @@ internal sealed class ReferenceQueue(OutboundPolicy policy)
         return head;
     }
 
-    public List<Message> Trickle(int maxBytes, int maxMessages)
+    public Message? DequeueRateLimited()
     {
-        var wanted = Waiting(MessageClass.Critical).Concat(Waiting(MessageClass.Normal)
-            .OrderBy(m => !HasLane(m)).ThenBy(m => HasLane(m) ? m.Label.Instance : 0).ThenBy(m => m.Place));
-        var taken = new List<Message>();
-        foreach (var message in wanted)
-        {
-            var bytes = taken.Sum(m => m.Bytes);
-            if (bytes >= maxBytes || taken.Count >= maxMessages
-                || (taken.Count > 0 && bytes + message.Bytes > maxBytes))
-                break;
-            taken.Add(message);
-        }
-        taken.ForEach(m => m.SentAs = ++_sent);
-        return taken;
+        var waiting = Waiting(MessageClass.Normal).OrderBy(m => m.Place).ToList();
+        var lowest = waiting.Where(HasLane).MinBy(m => m.Label.Instance);
+        var next = lowest?.Label.Key is null ? waiting.FirstOrDefault() : lowest;
+        next?.SentAs = ++_sent;
+        return next;
     }
 
     public void Requeue(IEnumerable<Message> messages, TimeSpan now)
@@ -114,9 +106,6 @@ internal sealed class ReferenceQueue(OutboundPolicy policy)
         foreach (var of in Classes)
             Shrink(of, null, now);
     }
-
-    public void RequeueAll(TimeSpan now) =>
-        Requeue([.. InFlight.OrderBy(m => m.Label.Class).ThenBy(m => m.SentAs)], now);
 
     public void End(Message message, PendingOutcome outcome)
     {

@@ -36,7 +36,7 @@ internal static class BudgetOf
         double badness = 1,
         double at = 0,
         bool isOverride = false) =>
-        budget.Plan(new IsolationRequest(peer, rank, badness, isOverride), TimeSpan.FromSeconds(at));
+        budget.Plan(static (_, _) => false, new IsolationRequest(peer, rank, badness, isOverride), TimeSpan.FromSeconds(at));
 
     public static string[] Evicted(this IsolationPlan plan) => [.. plan.Evictions.Select(h => h.Peer)];
 }

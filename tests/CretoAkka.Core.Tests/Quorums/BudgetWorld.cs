@@ -33,7 +33,7 @@ internal sealed class BudgetWorld(Membership membership)
 
     private void Cut(IsolationRequest request)
     {
-        var plan = Budget.Plan(request, _now);
+        var plan = Budget.Plan(static (_, _) => false, request, _now);
         var before = Used();
         AssertPlan(request, plan);
         foreach (var evicted in plan.Evictions)

@@ -166,23 +166,6 @@ public sealed class DirectoryTests : RestartTest
         }
     }
 
-    [Fact]
-    public async Task Akkas_local_store_reads_the_files_so_the_first_release_can_too()
-    {
-        Quarantine("liar");
-        using var system = ActorSystem.Create("earlier", $"""
-            akka.loglevel = OFF
-            akka.persistence.snapshot-store.local.dir = "{Folder.Replace('\\', '/')}"
-            """);
-        var store = Akka.Persistence.Persistence.Instance.Apply(system)
-            .SnapshotStoreFor("akka.persistence.snapshot-store.local");
-
-        var loaded = await store.Ask<LoadSnapshotResult>(
-            new LoadSnapshot("node-1/creto-memory", SnapshotSelectionCriteria.Latest, long.MaxValue), Await.Limit);
-
-        Assert.Equal<string>(["liar"], StoredCircuits.TryRead(loaded.Snapshot.Snapshot, out _)!.Charged);
-    }
-
     private Dictionary<string, byte[]> Contents() =>
         Directory.GetFiles(Folder).ToDictionary(file => file, File.ReadAllBytes);
 

@@ -25,8 +25,8 @@ internal sealed class PeerLog(ILoggingAdapter log)
         _hasLoggedSiblings = true;
         log.Warning(
             "The peers {Other} and {Peer} are on one node. That does not work with signing keys, and messages can "
-            + "arrive twice if the node runs CretoAkka 1.2.0 or older, or is added more than eight times. Add the "
-            + "node once, and reach its other actors with GetActor(peer, path)",
+            + "arrive twice if the node is added more than eight times. Add the node once, and "
+            + "reach its other actors with GetActor(peer, path)",
             sibling.Peer.Id, peer.Id);
     }
 

@@ -10,9 +10,8 @@ namespace CretoAkka.Peers;
 /// Thread-safe.
 /// </summary>
 /// <remarks>
-/// Two circuits to one node have no common order, and on a node of 1.2.0 or older they keep ending each other's
-/// session. So the client's circuit sends its last replies, and only then does the successor open its session. The
-/// client stays a peer, because the application may keep or watch its references.
+/// Two circuits to one node have no common order. So the client's circuit sends its last replies, and only then does
+/// the successor open its session. The client stays a peer, because the application may keep or watch its references.
 /// </remarks>
 /// <param name="peers">All peers of this node.</param>
 internal sealed class Successions(IEnumerable<Peer> peers)

@@ -68,7 +68,7 @@ internal sealed class SharedBudget(
             var budget = Now;
             var plan = WouldLoseQuorum(request, budget)
                 ? new IsolationPlan(IsolationRefusal.BudgetSpent, [])
-                : budget.PlanWithout(IsFailing, request, now);
+                : budget.Plan(IsFailing, request, now);
             if (!plan.IsGranted)
             {
                 Interlocked.Increment(ref _refusals);

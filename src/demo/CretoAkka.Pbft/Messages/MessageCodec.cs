@@ -60,7 +60,6 @@ internal static class MessageCodec
         MessageKind.FetchByDigest => FetchByDigest.Read(sender, ref reader),
         MessageKind.FetchedBatch => FetchedBatch.Read(sender, ref reader),
         MessageKind.StateChunk => StateChunk.Read(sender, ref reader),
-        MessageKind.StateHalf => StateHalf.Read(sender, ref reader),
         _ => null,
     };
 }

@@ -40,10 +40,4 @@ public static class MessageLimits
     /// replicas of all versions must compute the same digest.
     /// </summary>
     public const int Chunk = 16 * 1024;
-
-    /// <summary>
-    /// The largest state part that one bulk message carries. Links limit bulk messages to 16 KiB, including header,
-    /// signature and envelopes. A larger part is sent as two halves.
-    /// </summary>
-    public const int Bulk = 15 * 1024;
 }

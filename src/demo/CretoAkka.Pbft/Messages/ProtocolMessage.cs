@@ -89,6 +89,5 @@ public enum MessageKind : byte
     /// <summary>A part of a checkpoint's state.</summary>
     StateChunk = 16,
 
-    /// <summary>Half of a part of a checkpoint's state.</summary>
-    StateHalf = 17,
+    // 17 is reserved.
 }

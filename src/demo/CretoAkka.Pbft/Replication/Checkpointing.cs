@@ -167,9 +167,7 @@ internal sealed class Checkpointing(Replica replica, Outbox outbox)
     private void AskForState()
     {
         foreach (var (source, parts) in _transfer.Next())
-            outbox.SendTo(
-                replica.Group.Replicas[source],
-                outbox.Sign(new FetchByDigest(replica.Id, parts) { TakesHalves = true }));
+            outbox.SendTo(replica.Group.Replicas[source], outbox.Sign(new FetchByDigest(replica.Id, parts)));
     }
 
     // A part is verified by its digest, so the signature is not checked.
@@ -181,29 +179,6 @@ internal sealed class Checkpointing(Replica replica, Outbox outbox)
             Install(state);
         else
             AskForState();
-    }
-
-    // The digest cannot verify half a part. The signature keeps others from replacing a correct replica's half.
-    public void OnStateHalf(SignedMessage signed, StateHalf half, int sender)
-    {
-        if (!_transfer.Awaits(half.Part, sender))
-            outbox.Reject(signed, RejectReason.Unrequested);
-        else if (!signed.IsValid(replica.Verifier))
-            outbox.Reject(signed, RejectReason.BadSignature);
-        else if (_transfer.Join(half, sender) is { } part)
-            OnJoined(signed, half.Part, part, sender);
-    }
-
-    private void OnJoined(SignedMessage signed, Digest asked, Bytes part, int sender)
-    {
-        if (Digest.Of(part.Span) == asked)
-        {
-            OnStatePart(signed, part, sender);
-            return;
-        }
-
-        _transfer.Avoid(sender);
-        outbox.Reject(signed, RejectReason.DigestMismatch);
     }
 
     private void Install(Bytes content)

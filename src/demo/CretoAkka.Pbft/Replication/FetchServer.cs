@@ -18,9 +18,9 @@ internal sealed class FetchServer(
 
     private void Answer(FetchByDigest fetch)
     {
-        var budget = new AnswerBudget(replica.Settings, fetch.TakesHalves ? StateTransfer.AnswerBytes : 0);
+        var budget = new AnswerBudget(replica.Settings, StateTransfer.AnswerBytes);
         var found = false;
-        foreach (var answer in fetch.Digests.SelectMany(digest => Find(digest, fetch.TakesHalves)))
+        foreach (var answer in fetch.Digests.Select(Find).OfType<SignedMessage>())
         {
             found = true;
             if (!budget.TryTake(answer))
@@ -33,22 +33,13 @@ internal sealed class FetchServer(
             outbox.SendTo(fetch.Sender, outbox.Sign(new Stable(replica.Id, 0, checkpoints.Proof)));
     }
 
-    private IEnumerable<SignedMessage> Find(Digest digest, bool takesHalves)
+    private SignedMessage? Find(Digest digest)
     {
         if (checkpoints.FindPart(digest) is { } part)
-            return takesHalves && part.Length > MessageLimits.Bulk
-                ? Halve(digest, part)
-                : [outbox.Sign(new StateChunk(replica.Id, part))];
+            return outbox.Sign(new StateChunk(replica.Id, part));
         if (reproposals.FindBatch(digest) is { } batch)
-            return [outbox.Sign(new FetchedBatch(replica.Id, batch))];
-        return views.FindViewChange(digest) is { } change ? [change] : [];
-    }
-
-    private IEnumerable<SignedMessage> Halve(Digest digest, Bytes part)
-    {
-        var middle = part.Length / 2;
-        yield return outbox.Sign(new StateHalf(replica.Id, digest, IsSecond: false, Bytes.Of(part.Span[..middle])));
-        yield return outbox.Sign(new StateHalf(replica.Id, digest, IsSecond: true, Bytes.Of(part.Span[middle..])));
+            return outbox.Sign(new FetchedBatch(replica.Id, batch));
+        return views.FindViewChange(digest);
     }
 
     public void OnFetch(SignedMessage signed, Fetch fetch, int sender)

@@ -275,9 +275,6 @@ public sealed class Replica
             case StateChunk chunk:
                 Checkpoints.OnStatePart(signed, chunk.Content, sender);
                 break;
-            case StateHalf half:
-                Checkpoints.OnStateHalf(signed, half, sender);
-                break;
             default:
                 _outbox.Reject(signed, RejectReason.UnexpectedKind);
                 break;

@@ -64,14 +64,7 @@ public sealed class SendingLabels
         // us.
         Committed answer => new() { Key = Key(answer.Kind, answer.Slot.Sequence) },
         FetchedBatch answer => new() { Key = $"{answer.Kind} {answer.Batch.Digest}" },
-        // Peers running the first release cannot reassemble halves. They get large parts whole, which exceeds the size
-        // limit of a bulk message.
-        StateChunk chunk => new()
-        {
-            Urgency = chunk.Content.Length > MessageLimits.Bulk ? Urgency.Normal : Urgency.Bulk,
-            Key = $"{chunk.Kind} {Digest.Of(chunk.Content.Span)}",
-        },
-        StateHalf half => new() { Urgency = Urgency.Bulk, Key = $"{half.Kind} {half.Part} {half.IsSecond}" },
+        StateChunk chunk => new() { Urgency = Urgency.Bulk, Key = $"{chunk.Kind} {Digest.Of(chunk.Content.Span)}" },
         _ => default,
     };
 

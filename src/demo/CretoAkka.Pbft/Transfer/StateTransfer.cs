@@ -7,10 +7,6 @@ namespace CretoAkka.Pbft.Transfer;
 /// source if nothing arrives for a whole interval. Requests the other parts from all sources in parallel, skipping
 /// those that delivered none of their parts for a whole interval.
 /// </summary>
-/// <remarks>
-/// A half cannot be verified until the other half arrives, so at most <see cref="MostOwed"/> halves are kept per
-/// sender.
-/// </remarks>
 internal sealed class StateTransfer(int replicas, int self)
 {
     /// <summary>The maximum number of parts in one request. The source must send them all.</summary>
@@ -26,8 +22,6 @@ internal sealed class StateTransfer(int replicas, int self)
     private readonly int[] _owes = new int[replicas];
     private readonly bool[] _hasBrought = new bool[replicas];
     private readonly HashSet<int> _silent = [];
-    private readonly Dictionary<(Digest Part, int Sender), StateHalf> _halves = [];
-    private readonly int[] _halvesOf = new int[replicas];
 
     private StateAssembly? _assembly;
     private bool _isBegun;
@@ -115,7 +109,7 @@ internal sealed class StateTransfer(int replicas, int self)
     /// <summary>
     /// Whether a delivered part is still missing. It may have been found in the earlier state after it was requested.
     /// </summary>
-    public bool Awaits(Digest part, int sender)
+    private bool Awaits(Digest part, int sender)
     {
         if (_assembly?.Misses(part) == true)
             return true;
@@ -146,48 +140,13 @@ internal sealed class StateTransfer(int replicas, int self)
         return true;
     }
 
-    /// <summary>Adds half of a missing part. The caller must have verified the sender's signature.</summary>
-    /// <returns>
-    /// The joined halves, or null until both have arrived. The result is not yet verified against the digest.
-    /// </returns>
-    public Bytes? Join(StateHalf half, int sender)
-    {
-        var key = (half.Part, sender);
-        if (!_halves.TryGetValue(key, out var other))
-        {
-            if (_halvesOf[sender] < MostOwed)
-            {
-                _halves[key] = half;
-                _halvesOf[sender]++;
-            }
-
-            return null;
-        }
-
-        if (other.IsSecond == half.IsSecond)
-            return null;
-        _halves.Remove(key);
-        _halvesOf[sender]--;
-        return half.IsSecond ? Together(other, half) : Together(half, other);
-    }
-
-    private static Bytes Together(StateHalf first, StateHalf second) =>
-        Bytes.Of([.. first.Content.Span, .. second.Content.Span]);
-
-    /// <summary>
-    /// Stops asking a source that sent invalid data, until it delivers a valid part or all sources are excluded.
-    /// </summary>
-    public void Avoid(int source) => _silent.Add(source);
-
     /// <summary>The complete state; null until all parts have arrived.</summary>
     public Bytes? Result => _assembly is { IsComplete: true } ? _assembly.Content : null;
 
     private void Forget()
     {
         _asked.Clear();
-        _halves.Clear();
         Array.Clear(_owes);
-        Array.Clear(_halvesOf);
     }
 
     private void NextSource()

@@ -3,9 +3,8 @@ namespace CretoAkka.Replicas.Storage;
 /// <summary>The tables of a store.</summary>
 /// <remarks>
 /// In the first release's schema, <c>record</c> is a table that holds a whole checkpoint in one row. The current schema
-/// splits a checkpoint into parts, and <c>record</c> is a view with the same columns. The first release can therefore
-/// still read and write the store, and the format version is the same. The column <c>place</c> holds the sequence
-/// number.
+/// splits a checkpoint into parts, and <c>record</c> is a view with the same columns. The format version is the same.
+/// The column <c>place</c> holds the sequence number.
 /// </remarks>
 internal static class DiskTables
 {

@@ -50,8 +50,6 @@ internal sealed class Link : IPeerWay<Parcel>
     public bool TrySend(SignedMessage message, in MessageLabel label, TimeSpan now)
     {
         var parcel = new Parcel(message, ++_number);
-        if (parcel.Bytes > (label.Class == MessageClass.Bulk ? _settings.LargestBulkMessage : _settings.LargestMessage))
-            return false;
         var result = _queue.Enqueue(parcel, parcel.Bytes, label, now);
         if (!result.IsTooLarge)
             Books.Accepted(parcel, result);

@@ -91,16 +91,6 @@ public sealed class PeerListingTests
         PeerListing.Of(PeerView.Of([Node]), nodes: 1, width: 80).Line(2));
 
     [Fact]
-    public void An_older_node_gets_a_headline_and_shows_the_name_of_its_cause()
-    {
-        var peer = Open("node-4") with { Trouble = new() { Cause = "ConnectionLost", Failure = "Disconnected" } };
-        var node = Node with { Running = true, Quorum = new() { Reached = 1, Total = 3, Quorum = 2 } };
-
-        Assert.Equal("No quorum: node-1 reaches 1 of 3 members, and needs 2.", CircuitText.Head(node));
-        Assert.Equal("ConnectionLost (Disconnected)", CircuitText.Cause(peer));
-    }
-
-    [Fact]
     public void A_silent_peer_says_for_how_long()
     {
         var node = Node with { Circuits = [Open("node-4") with { SilentFor = 27 }, Closed("node-2")] };

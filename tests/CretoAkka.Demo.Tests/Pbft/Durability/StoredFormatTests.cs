@@ -6,7 +6,7 @@ using CretoAkka.Pbft.Tests.Support;
 
 namespace CretoAkka.Pbft.Tests.Durability;
 
-/// <summary>The storage format matches the first release, so each version reads the other's data.</summary>
+/// <summary>The storage format matches the first release, so every later version reads its data.</summary>
 public class StoredFormatTests
 {
     private static readonly SignedMessage Request =

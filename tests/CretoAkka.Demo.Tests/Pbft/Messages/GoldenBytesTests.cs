@@ -7,7 +7,6 @@ namespace CretoAkka.Pbft.Tests.Messages;
 public class GoldenBytesTests
 {
     private const string Empty = "E3B0C44298FC1C149AFBF4C8996FB92427AE41E4649B934CA495991B7852B855";
-    private const string Halves = "6390DFB88622C29AFF797F91B2D076C67EB0EAE773C39F742D8FB2086F01DD0D";
     private const string One = "0000000000000001";
     private const string Two = "0000000000000002";
 
@@ -28,9 +27,7 @@ public class GoldenBytesTests
         { nameof(Recover), "0D" + "016E" + Two },
         { nameof(FetchByDigest), "0E" + "016E" + "0001" + Empty },
         { nameof(FetchedBatch), "0F" + "016E" + "0000" },
-        { "FetchByDigest of who joins halves", "0E" + "016E" + "0002" + Empty + Halves },
         { nameof(StateChunk), "10" + "016E" + "0002" + "0102" },
-        { nameof(StateHalf), "11" + "016E" + Empty + "01" + "0002" + "0102" },
         { nameof(Status), "06" + "016E" + Two + "01" + One + Two + "0001" + "03" },
         { nameof(Committed), "08" + "016E" + One + Two + "0000" + Vouchers },
     };
@@ -45,9 +42,7 @@ public class GoldenBytesTests
         nameof(Recover) => new Recover("n", 2),
         nameof(FetchByDigest) => new FetchByDigest("n", [OfNothing]),
         nameof(FetchedBatch) => new FetchedBatch("n", Batch.Null),
-        "FetchByDigest of who joins halves" => new FetchByDigest("n", [OfNothing]) { TakesHalves = true },
         nameof(StateChunk) => new StateChunk("n", Bytes.Of([1, 2])),
-        nameof(StateHalf) => new StateHalf("n", OfNothing, IsSecond: true, Bytes.Of([1, 2])),
         nameof(Status) => new Status("n", 2, true, 1, 2, Bytes.Of([3])),
         _ => new Committed("n", new(1, 2, Batch.Null, Signatures)),
     };
@@ -68,8 +63,6 @@ public class GoldenBytesTests
     [InlineData(nameof(Recover), 4, "0000000000000000", DecodeError.OutOfBounds)]
     [InlineData(nameof(FetchByDigest), 4, "0041", DecodeError.OutOfBounds)]
     [InlineData(nameof(StateChunk), 4, "4001", DecodeError.OutOfBounds)]
-    [InlineData(nameof(StateHalf), 36, "02", DecodeError.OutOfBounds)]
-    [InlineData(nameof(StateHalf), 37, "2001", DecodeError.OutOfBounds)]
     [InlineData(nameof(Status), 12, "02", DecodeError.OutOfBounds)]
     public void A_frame_with_an_invalid_field_is_refused(string kind, int at, string instead, DecodeError error)
     {

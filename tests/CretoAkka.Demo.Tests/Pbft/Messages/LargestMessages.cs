@@ -35,11 +35,7 @@ internal static class LargestMessages
         MessageKind.FetchByDigest =>
             [Sign(new FetchByDigest(Signer.Id, [.. Enumerable.Repeat(Any, MessageLimits.Digests)]))],
         MessageKind.FetchedBatch => [Sign(new FetchedBatch(Signer.Id, Batch))],
-        MessageKind.StateChunk =>
-            [Sign(new StateChunk(Signer.Id, Block(MessageLimits.Bulk))),
-                Sign(new StateChunk(Signer.Id, Block(MessageLimits.Chunk)))],
-        MessageKind.StateHalf =>
-            [Sign(new StateHalf(Signer.Id, Any, IsSecond: true, Block(MessageLimits.Chunk / 2)))],
+        MessageKind.StateChunk => [Sign(new StateChunk(Signer.Id, Block(MessageLimits.Chunk)))],
         _ => throw new NotSupportedException($"Say here how large a {kind} can be."),
     };
 

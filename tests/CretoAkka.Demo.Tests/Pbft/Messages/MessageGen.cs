@@ -89,9 +89,8 @@ internal static class MessageGen
             id, view, [.. Enumerable.Range(0, n).Select(i => new NewViewVote((byte)i, digest))]));
 
     private static readonly Gen<ProtocolMessage> FetchByDigest = Gen.Select(
-        Id, Digest, Gen.Int[1, MessageLimits.Digests - 1], Gen.Bool,
-        (id, digest, n, takesHalves) => (ProtocolMessage)new FetchByDigest(
-            id, [.. Enumerable.Repeat(digest, takesHalves ? n : n + 1)]) { TakesHalves = takesHalves });
+        Id, Digest, Gen.Int[1, MessageLimits.Digests],
+        (id, digest, n) => (ProtocolMessage)new FetchByDigest(id, [.. Enumerable.Repeat(digest, n)]));
 
     private static readonly Gen<ProtocolMessage> FetchedBatch =
         Gen.Select(Id, Batch, (id, batch) => (ProtocolMessage)new FetchedBatch(id, batch));
@@ -99,14 +98,10 @@ internal static class MessageGen
     private static readonly Gen<ProtocolMessage> StateChunk = Gen.Select(
         Id, Block(MessageLimits.Chunk), (id, content) => (ProtocolMessage)new StateChunk(id, content));
 
-    private static readonly Gen<ProtocolMessage> StateHalf = Gen.Select(
-        Id, Digest, Gen.Bool, Block(MessageLimits.Chunk / 2),
-        (id, part, isSecond, content) => (ProtocolMessage)new StateHalf(id, part, isSecond, content));
-
     public static readonly Gen<ProtocolMessage> Any =
         Gen.OneOf(
             Request, PrePrepare, Prepare, Commit, Reply, Status, Fetch, Committed, Checkpoint, Stable, Recover,
-            ViewChange, NewView, FetchByDigest, FetchedBatch, StateChunk, StateHalf);
+            ViewChange, NewView, FetchByDigest, FetchedBatch, StateChunk);
 
     public static readonly Gen<SignedMessage> Signed = Any.Select(Sign);
 

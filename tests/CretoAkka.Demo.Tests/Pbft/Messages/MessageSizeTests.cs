@@ -1,30 +1,22 @@
 using CretoAkka.Pbft.Messages;
-using CretoAkka.Pbft.Sending;
 using CsCheck;
 
 namespace CretoAkka.Pbft.Tests.Messages;
 
-/// <summary>
-/// Every message fits the link's size limit for its class. A larger message would never reach the peer.
-/// </summary>
+/// <summary>Every message fits into one frame.</summary>
 [Trait("Category", "CpuBound")]
 public class MessageSizeTests
 {
-    // The first release's size limit for bulk messages, minus the session overhead.
-    private const int Bulk = (16 * 1024) - 256;
-
     public static TheoryData<MessageKind> Kinds => [.. Enum.GetValues<MessageKind>()];
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public void The_largest_message_of_a_kind_fits_the_limit_of_its_class(MessageKind kind)
+    public void The_largest_message_of_a_kind_fits_a_frame(MessageKind kind)
     {
-        var labels = new SendingLabels();
         Assert.All(LargestMessages.Of(kind), largest =>
         {
-            var limit = labels.Of(largest.Message).Urgency == Urgency.Bulk ? Bulk : MessageLimits.Frame;
             Assert.Equal(kind, largest.Message.Kind);
-            Assert.InRange(largest.Encoded.Length, 1, limit);
+            Assert.InRange(largest.Encoded.Length, 1, MessageLimits.Frame);
             Assert.True(SignedMessage.TryDecode(largest.Encoded.Span, out _, out var error), $"{error}");
         });
     }

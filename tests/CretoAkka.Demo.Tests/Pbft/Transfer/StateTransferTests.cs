@@ -54,40 +54,6 @@ public class StateTransferTests
         Assert.NotNull(_transfer.Result);
     }
 
-    [Fact]
-    public void A_part_comes_whole_or_as_two_halves_of_one_sender()
-    {
-        Bring(0, [_tree.Root]);
-        var part = StateTree.Children(_tree.Find(_tree.Root)!.Value).First();
-        var (first, second) = Halve(part);
-
-        Assert.True(_transfer.Awaits(part, 0));
-        Assert.Null(_transfer.Join(first, 0));
-        Assert.Null(_transfer.Join(first, 0));
-        Assert.Null(_transfer.Join(second, 1));
-        Assert.Equal(_tree.Find(part), _transfer.Join(second, 0));
-        Assert.Equal(_tree.Find(part), _transfer.Join(first, 1));
-    }
-
-    [Fact]
-    public void Halves_that_never_become_a_part_take_no_more_room_than_one_source_may_owe()
-    {
-        Bring(0, [_tree.Root]);
-        var parts = StateTree.Children(_tree.Find(_tree.Root)!.Value).Take(100).ToList();
-        var joined = 0;
-        foreach (var part in parts)
-            _transfer.Join(Halve(part).First, 1);
-        foreach (var part in parts)
-            joined += _transfer.Join(Halve(part).Second, 1) is null ? 0 : 1;
-        Assert.Equal(2 * StateTransfer.MostAsked, joined);
-    }
-
-    private (StateHalf First, StateHalf Second) Halve(Digest digest)
-    {
-        var part = _tree.Find(digest)!.Value.Span;
-        return (new("node", digest, false, Bytes.Of(part[..8192])), new("node", digest, true, Bytes.Of(part[8192..])));
-    }
-
     private List<(int Source, ValueList<Digest> Parts)> Bring(int source, IEnumerable<Digest> parts)
     {
         var next = new List<(int Source, ValueList<Digest> Parts)>();

@@ -7,7 +7,7 @@ using Microsoft.Data.Sqlite;
 namespace CretoAkka.Replicas.Tests.Storage;
 
 /// <summary>
-/// Checkpoints are written incrementally and atomically, and are compatible with the first release in both directions.
+/// Checkpoints are written incrementally and atomically, and those of the first release still open.
 /// </summary>
 [Trait("Category", "Long")]
 public sealed class CheckpointsOnDiskTests : IDisposable
@@ -101,31 +101,6 @@ public sealed class CheckpointsOnDiskTests : IDisposable
     }
 
     [Fact]
-    public void The_first_release_reads_and_writes_a_store_of_this_one()
-    {
-        DurableRecord[] records = [Accepted(200), Checkpoint(128, Random(300_000))];
-        using (var disk = Open())
-        {
-            var life = disk.Begin();
-            life.Write([Checkpoint(64, Random(299_000)), Accepted(70), Accepted(200)]);
-            life.Write([records[1]]);
-        }
-
-        DurableRecord[] later = [Accepted(201), Checkpoint(192, Random(300_100))];
-        using (var released = Connect())
-        {
-            Assert.Equal(records, FirstRelease.Read(released));
-            FirstRelease.Write(released, later[0]);
-            FirstRelease.Write(released, Checkpoint(192, Random(5)));
-            FirstRelease.Write(released, later[1]);
-            Assert.Equal([records[0], .. later], FirstRelease.Read(released));
-        }
-
-        using var again = Open();
-        Assert.Equal([records[0], .. later], again.Begin().Records.OrderBy(record => record.Kind));
-    }
-
-    [Fact]
     public void A_part_that_is_damaged_missing_or_in_a_circle_is_found()
     {
         string[] damages =
@@ -186,23 +161,6 @@ public sealed class CheckpointsOnDiskTests : IDisposable
             INSERT INTO owner VALUES ('node-1', zeroblob(32), 0);
             """);
 
-        public static List<DurableRecord> Read(SqliteConnection connection)
-        {
-            Assert.Equal(1L, Ask(connection, "PRAGMA user_version"));
-            Assert.Equal("ok", Ask(connection, "PRAGMA quick_check"));
-            using var command = connection.CreateCommand();
-            command.CommandText = "SELECT kind, place, content, digest FROM record";
-            using var rows = command.ExecuteReader();
-            var records = new List<DurableRecord>();
-            while (rows.Read())
-            {
-                records.Add(new(
-                    (RecordKind)rows.GetByte(0), rows.GetInt64(1), Bytes.Of(rows.GetFieldValue<byte[]>(2))));
-                Assert.Equal(DigestOf(records[^1]), rows.GetFieldValue<byte[]>(3));
-            }
-            return [.. records.OrderBy(record => record.Kind).ThenBy(record => record.Sequence)];
-        }
-
         public static void Write(SqliteConnection connection, DurableRecord record)
         {
             if (record.Kind == RecordKind.Checkpoint)
@@ -223,13 +181,6 @@ public sealed class CheckpointsOnDiskTests : IDisposable
             foreach (var (name, value) in parameters)
                 command.Parameters.AddWithValue(name, value);
             command.ExecuteNonQuery();
-        }
-
-        private static object? Ask(SqliteConnection connection, string question)
-        {
-            using var command = connection.CreateCommand();
-            command.CommandText = question;
-            return command.ExecuteScalar();
         }
 
         private static byte[] DigestOf(DurableRecord record)

@@ -13,20 +13,16 @@ namespace CretoAkka.Simulation.Tests.Groups;
 [Trait("Category", "CpuBound")]
 public sealed class LargeStateTests
 {
-    private const int HeaderAndSignature = 128;
-
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(3);
 
     [Fact]
-    public void A_replica_far_behind_gets_the_state_in_messages_that_every_link_takes()
+    public void A_replica_far_behind_gets_the_state_in_several_parts()
     {
         var group = WithNode4Behind();
         group.AssertConverges();
 
         Assert.NotEqual(0, group.Ledger.Transfers);
-        var largest = group.Sent.Where(sent => sent.Message is StateChunk or StateHalf)
-            .Max(sent => sent.Encoded.Length);
-        Assert.InRange(largest, 8_000, (15 * 1024) + HeaderAndSignature);
+        Assert.Contains(group.Sent, sent => sent.Message is StateChunk { Content.Length: MessageLimits.Chunk });
     }
 
     [Fact]
@@ -42,30 +38,10 @@ public sealed class LargeStateTests
         group.Perform(5);
     }
 
-    [Fact]
-    public void A_replica_of_the_first_release_catches_up_with_current_ones()
-    {
-        var group = WithNode4Behind("node-4");
-        group.AssertConverges();
-        Assert.NotEqual(0, group.Ledger.Transfers);
-    }
-
-    [Fact]
-    public void A_current_replica_catches_up_with_those_of_the_first_release_as_soon_as_one_of_them_is_upgraded()
-    {
-        var group = WithNode4Behind("node-1", "node-2", "node-3");
-        group.RunFor(TimeSpan.FromSeconds(10));
-        Assert.InRange(Lag(group), 33, long.MaxValue);
-
-        group.Steps.Remove("node-3");
-        group.Restart("node-3");
-        group.AssertConverges(Soon);
-    }
-
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
-    public void A_source_that_lies_about_halves_costs_only_a_retry_at_others(int liar)
+    public void A_source_that_lies_about_parts_costs_only_a_retry_at_others(int liar)
     {
         var group = WithNode4Behind();
         var sources = new List<string>();
@@ -73,27 +49,25 @@ public sealed class LargeStateTests
             group.Steps[node.Id] = (replica, input, now) => [.. replica.Step(input, now).Select(Falsify)];
 
         group.AssertConverges(Soon);
-        Assert.Contains(group.Rejected, r => r.Signer == sources[liar] && r.Reason == RejectReason.DigestMismatch);
+        Assert.Contains(group.Rejected, r => r.Signer == sources[liar] && r.Reason == RejectReason.Unrequested);
         Assert.DoesNotContain(group.Rejected, r => r is { Verdict: Verdict.Reject, Authenticated: true });
 
-        // Sources are numbered in the order in which they send their first half.
+        // Sources are numbered in the order in which they send their first part.
         ReplicaOutput Falsify(ReplicaOutput output)
         {
-            if (output is not ReplicaOutput.SendTo { Message.Message: StateHalf half } send)
+            if (output is not ReplicaOutput.SendTo { Message.Message: StateChunk part } send)
                 return output;
-            if (!sources.Contains(half.Sender))
-                sources.Add(half.Sender);
-            return sources.IndexOf(half.Sender) == liar ? send with { Message = Damage(half) } : output;
+            if (!sources.Contains(part.Sender))
+                sources.Add(part.Sender);
+            return sources.IndexOf(part.Sender) == liar ? send with { Message = Damage(part) } : output;
         }
     }
 
-    private static SimulatedGroup WithNode4Behind(params string[] ofFirstRelease)
+    private static SimulatedGroup WithNode4Behind()
     {
         var settings = Settings(
             replica: ReplicaSettings.Default with { Window = 32, CheckpointInterval = 16, MaxBatch = 1 });
         var group = new SimulatedGroup(settings with { Clients = settings.Clients with { ValueBytes = 8_000 } });
-        foreach (var node in ofFirstRelease)
-            group.Steps[node] = FirstRelease.Step;
         group.CutOff.Add("node-4");
         group.Perform(40);
         group.CutOff.Clear();
@@ -102,10 +76,10 @@ public sealed class LargeStateTests
 
     private static long Lag(SimulatedGroup group) => group.Ledger.Last - group["node-4"].Replica!.Executed;
 
-    private static SignedMessage Damage(StateHalf half)
+    private static SignedMessage Damage(StateChunk part)
     {
-        var bytes = half.Content.Span.ToArray();
+        var bytes = part.Content.Span.ToArray();
         bytes[^1] ^= 1;
-        return SignedMessage.Sign(half with { Content = Bytes.Of(bytes) }, new FastSigner(half.Sender));
+        return SignedMessage.Sign(part with { Content = Bytes.Of(bytes) }, new FastSigner(part.Sender));
     }
 }

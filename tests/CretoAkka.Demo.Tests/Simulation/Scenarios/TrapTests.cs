@@ -37,8 +37,8 @@ public sealed class TrapTests(ITestOutputHelper output)
         },
         {
             "state-of-several-messages",
-            new("a part of a state goes as one message", "CretoAkka.Pbft/Messages/MessageLimits.cs",
-                "Bulk = 15 * 1024", "Bulk = 16 * 1024")
+            new("a large part of a state is cut short", "CretoAkka.Pbft/Replication/FetchServer.cs",
+                "(replica.Id, part)", "(replica.Id, Bytes.Of(part.Span[..Math.Min(part.Length, 15_000)]))")
         },
         {
             "votes-lost-with-a-disk",

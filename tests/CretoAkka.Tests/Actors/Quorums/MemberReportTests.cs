@@ -190,14 +190,14 @@ public sealed class MemberReportTests : FourMembersTest
 
     // Earlier versions refuse a report without a primary.
     [Fact]
-    public void Without_a_declared_primary_a_report_names_its_author_and_suspects_no_member()
+    public void Without_a_declared_primary_a_report_names_none_and_suspects_no_member()
     {
         StartMembers();
         Network.Nodes["a"].Circuits.SetPrimary("c", 0);
         Network.Nodes["b"].IsPaused = true;
         Network.PassUntil(() => Network.LogOf<PrimaryReport>("c").Count > 2, Ms(6000));
         var sent = Network.LogOf<PrimaryReport>("c").Select(report => report.What);
-        Assert.All(sent, report => Assert.Equal(("c", true), (report.Primary, report.IsWithdrawn)));
+        Assert.All(sent, report => Assert.Equal(("", true), (report.Primary, report.IsWithdrawn)));
         Assert.Empty(Network.LogOf<QuorumProtocol.PrimarySuspected>("a"));
         Assert.Equal(0, Network.Nodes["a"].Circuits.GetMessages("c").Anomalies[SessionAnomaly.WrongNonce]);
     }
