@@ -1,7 +1,6 @@
 using System.Collections;
 using System.Globalization;
 using System.Reflection;
-using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using CretoAkka.Configuration;
@@ -61,17 +60,7 @@ internal static class Key
     /// Converts a .NET name or an environment variable's name to a HOCON key: <c>FailureThreshold</c> and
     /// <c>FAILURE_THRESHOLD</c> both become <c>failure-threshold</c>.
     /// </summary>
-    public static string Of(string name)
-    {
-        var word = new StringBuilder(name.Length + 4);
-        for (var i = 0; i < name.Length; i++)
-        {
-            if (i > 0 && char.IsUpper(name[i]) && char.IsLower(name[i - 1]))
-                word.Append('-');
-            word.Append(name[i] == '_' ? '-' : char.ToLowerInvariant(name[i]));
-        }
-        return word.ToString();
-    }
+    public static string Of(string name) => JsonNamingPolicy.KebabCaseLower.ConvertName(name).Replace('_', '-');
 
     /// <summary>Quotes a name, which may contain any characters, as one segment of a HOCON key.</summary>
     public static string Quote(string name) =>

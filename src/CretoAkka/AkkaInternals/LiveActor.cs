@@ -109,7 +109,7 @@ internal sealed class LiveActor
     /// <summary>
     /// Reads the counters of the actor's mailbox. Thread-safe, but the result may be slightly out of date.
     /// </summary>
-    public MailboxReading ReadMailbox() => new(Waiting: _cell.NumberOfMessages, Taken: EnvelopeNumber(_cell));
+    public MailboxReading ReadMailbox() => new(Waiting: _cell.NumberOfMessages, Taken: _cell.CurrentEnvelopeId);
 
     private static IEnumerable<IActorRef> Select(ActorRefWithCell from, SelectionPathElement step) => step switch
     {
@@ -118,9 +118,6 @@ internal sealed class LiveActor
         SelectParent => [from.Parent],
         _ => [],
     };
-
-    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = PrivateMembers.EnvelopeNumber)]
-    private static extern int EnvelopeNumber(ActorCell cell);
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_Actor")]
     private static extern ActorCell? CellOf(Mailbox mailbox);

@@ -16,7 +16,6 @@ internal static class PrivateMembers
     public const string SerializersByNumber = "_serializersById";
     public const string SerializersByName = "_serializersByName";
     public const string ExtraNames = "_extraNames";
-    public const string EnvelopeNumber = "get_CurrentEnvelopeId";
 
     private const BindingFlags Any = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
@@ -26,7 +25,6 @@ internal static class PrivateMembers
         new(typeof(Serialization), SerializersByNumber, typeof(Dictionary<int, Serializer>)),
         new(typeof(Serialization), SerializersByName, typeof(Dictionary<string, Serializer>)),
         new(typeof(RootGuardianActorRef), ExtraNames, typeof(IReadOnlyDictionary<string, IInternalActorRef>)),
-        new(typeof(ActorCell), EnvelopeNumber, typeof(int)),
     ];
 
     /// <summary>The version of Akka.NET that is loaded.</summary>

@@ -7,7 +7,7 @@ public sealed class PrivateMembersTests
 {
     [Theory]
     [InlineData("_renamed", typeof(int))]
-    [InlineData(PrivateMembers.EnvelopeNumber, typeof(long))]
+    [InlineData("get_CurrentEnvelopeId", typeof(long))]
     public void A_member_that_Akka_has_renamed_or_retyped_is_named_with_the_version_of_Akka(string name, Type type)
     {
         var refusal =

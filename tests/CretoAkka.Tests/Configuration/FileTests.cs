@@ -90,6 +90,20 @@ public sealed class FileTests : IDisposable
         "mine", CretoSettings.Load(_folder.Write("node.conf", "# our node\rcreto.node = mine\r")).Node);
 
     [Fact]
+    public void A_file_may_mix_its_line_endings() => Assert.Equal(
+        "mine", CretoSettings.Load(_folder.Write("node.conf", "# a\r\n# b\n# c\rcreto.node = mine")).Node);
+
+    [Fact]
+    public void Invalid_bytes_behind_a_byte_order_mark_are_refused()
+    {
+        var file = _folder.Write("node.conf", [0xEF, 0xBB, 0xBF, .. "creto.node = n"u8, 0xE9]);
+
+        var refusal = Assert.Throws<CretoConfigurationException>(() => CretoSettings.Load(file));
+
+        Assert.Contains("neither UTF-8", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_value_after_an_include_overrides_the_included_value()
     {
         _folder.Write("other.conf", "creto.node = other");
@@ -195,7 +209,6 @@ public sealed class FileTests : IDisposable
 
     [Theory]
     [InlineData(new byte[] { 0x61, 0x3d, 0xff, 0xfe })]
-    [InlineData(new byte[] { 0xff, 0xfe, 0x61 })]
     public void Bytes_that_are_not_text_are_refused(byte[] bytes) =>
         Assert.Contains("is neither UTF-8 text", Refusal(_folder.Write("node.conf", bytes)), StringComparison.Ordinal);
 

@@ -13,8 +13,9 @@ internal sealed class HoconFile
     private const int MaxIncludeDepth = 16;
     private const int MaxFiles = 1_000;
 
-    // Invalid UTF-8 is an error. By default it would be replaced silently.
-    private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
+    // Invalid UTF-8 is an error. By default it would be replaced silently. Without the identifier, a reader
+    // that meets a byte order mark would switch to such a lenient encoding.
+    private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true);
 
     private int _files;
 
@@ -143,7 +144,8 @@ internal sealed class HoconFile
             var length = stream.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
             if (length > MaxBytes)
                 throw Refuse(at, $"{Printable.Quote(path)} is longer than {MaxBytes} bytes");
-            return Decode(bytes.AsSpan(0, length));
+            using var reader = new StreamReader(new MemoryStream(bytes, 0, length), Utf8);
+            return reader.ReadToEnd().Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n');
         }
         catch (DecoderFallbackException)
         {
@@ -158,19 +160,6 @@ internal sealed class HoconFile
         {
             throw Refuse(at, $"the file {Printable.Quote(path)} cannot be read ({e.GetType().Name})");
         }
-    }
-
-    // Windows PowerShell saves UTF-16. Classic Mac files end their lines with a carriage return alone.
-    private static string Decode(ReadOnlySpan<byte> bytes)
-    {
-        Encoding encoding = bytes switch
-        {
-            [0xFF, 0xFE, ..] => new UnicodeEncoding(bigEndian: false, byteOrderMark: true, throwOnInvalidBytes: true),
-            [0xFE, 0xFF, ..] => new UnicodeEncoding(bigEndian: true, byteOrderMark: true, throwOnInvalidBytes: true),
-            _ => Utf8,
-        };
-        var text = encoding.GetString(bytes);
-        return text.Contains('\n', StringComparison.Ordinal) ? text : text.Replace('\r', '\n');
     }
 
     private static string FullPath(string path, ConfigurationOrigin at)

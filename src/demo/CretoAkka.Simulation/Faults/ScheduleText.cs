@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json;
 
 namespace CretoAkka.Simulation.Faults;
 
@@ -42,8 +43,7 @@ internal static class ScheduleText
     }
 
     /// <summary>Returns the name of a fault kind in lower case with hyphens.</summary>
-    public static string Name(FaultKind kind) =>
-        string.Concat(kind.ToString().Select((c, i) => char.IsUpper(c) && i > 0 ? $"-{c}" : $"{c}")).ToLowerInvariant();
+    public static string Name(FaultKind kind) => JsonNamingPolicy.KebabCaseLower.ConvertName(kind.ToString());
 
     private static bool TryKind(string name, out FaultKind kind)
     {
