@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
-using CretoAkka.Channels;
+using CretoAkka.Channels.Shutdown;
 using CretoAkka.Configuration;
 
 namespace CretoAkka.Persistence;

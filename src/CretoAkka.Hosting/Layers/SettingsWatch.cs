@@ -31,7 +31,7 @@ internal sealed class SettingsWatch : IDisposable
                 + "in the configuration and in GetSection",
                 empty, filled);
         _files = [.. paths.Select(path => new HostedFile(path))];
-        _watch = new FileWatch(system.Log, Reload);
+        _watch = new FileWatch(system.Log, Reload, TimeProvider.System);
         lock (_reloading) // The file watch may call Reload before this constructor has finished.
             ReadFiles();
         _tokens = [.. sources.Select(source => ChangeToken.OnChange(source.GetReloadToken, Reload))];

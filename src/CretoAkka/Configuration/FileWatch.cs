@@ -18,7 +18,7 @@ internal sealed class FileWatch : IDisposable
 
     private readonly ILoggingAdapter _log;
     private readonly Action _onChange;
-    private readonly Timer _timer;
+    private readonly ITimer _timer;
     private volatile SourceFile[] _files = [];
     private volatile string _refused = "";
 
@@ -32,8 +32,12 @@ internal sealed class FileWatch : IDisposable
     /// Called when the files may have changed. The callback may run on any thread, without an actual change, and once
     /// more after <see cref="Dispose"/>. It must not throw an exception.
     /// </param>
-    public FileWatch(ILoggingAdapter log, Action onChange) =>
-        (_log, _onChange, _timer) = (log, onChange, new Timer(_ => Check()));
+    /// <param name="time">Provides the timer.</param>
+    public FileWatch(ILoggingAdapter log, Action onChange, TimeProvider time)
+    {
+        (_log, _onChange) = (log, onChange);
+        _timer = time.CreateTimer(_ => Check(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+    }
 
     /// <summary>Watches these files, and no others.</summary>
     /// <param name="files">The files of a configuration that was just read.</param>

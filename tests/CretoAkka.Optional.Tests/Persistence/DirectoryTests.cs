@@ -1,6 +1,4 @@
 using System.Text;
-using Akka.Actor;
-using Akka.Persistence;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Testing;
 

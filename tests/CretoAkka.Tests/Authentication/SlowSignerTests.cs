@@ -1,4 +1,5 @@
 using CretoAkka.Authentication;
+using CretoAkka.Core.Sessions;
 using CretoAkka.Tests.Support.Virtual;
 using static CretoAkka.Sessions.SessionProtocol;
 

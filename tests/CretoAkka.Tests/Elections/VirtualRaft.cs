@@ -2,7 +2,7 @@ using System.Globalization;
 using ActorRaft;
 using Akka.Actor;
 using Akka.Remote;
-using CretoAkka.Channels;
+using CretoAkka.Channels.Shutdown;
 using static ActorRaft.RaftProtocol;
 
 namespace CretoAkka.Tests.Elections;

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using CretoAkka.Channels;
+using CretoAkka.Channels.Shutdown;
 using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Instances;

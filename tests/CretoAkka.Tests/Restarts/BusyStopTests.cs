@@ -1,4 +1,4 @@
-using CretoAkka.Channels;
+using CretoAkka.Channels.Shutdown;
 using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Tests.Restarts;

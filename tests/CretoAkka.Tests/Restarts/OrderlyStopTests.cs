@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Actor.Dsl;
 using Akka.Configuration;
 using Akka.Dispatch;
-using CretoAkka.Channels;
+using CretoAkka.Channels.Shutdown;
 
 namespace CretoAkka.Tests.Restarts;
 

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using CretoAkka.Channels;
+using CretoAkka.Channels.Shutdown;
 using CretoAkka.Core.Queues;
 using CretoAkka.Quorums;
 using static CretoAkka.Circuits.CircuitProtocol;

@@ -6,7 +6,7 @@ using Akka.Dispatch;
 using Akka.Dispatch.MessageQueues;
 using Akka.Event;
 using CretoAkka.AkkaInternals;
-using CretoAkka.Channels;
+using CretoAkka.Channels.Shutdown;
 using CretoAkka.Gates;
 using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;

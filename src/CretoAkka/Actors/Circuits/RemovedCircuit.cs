@@ -1,5 +1,6 @@
 using Akka.Actor;
 using CretoAkka.Channels;
+using CretoAkka.Channels.Shutdown;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
 using CretoAkka.Sessions;

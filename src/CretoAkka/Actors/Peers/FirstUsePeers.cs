@@ -1,6 +1,7 @@
 using CretoAkka.Configuration;
 using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Peers;
 using CretoAkka.Gates;
 
 namespace CretoAkka.Peers;

@@ -3,7 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using CretoAkka.AkkaInternals;
 using CretoAkka.Authentication;
-using CretoAkka.Channels;
+using CretoAkka.Channels.Shutdown;
 using CretoAkka.Circuits;
 using CretoAkka.Configuration;
 using CretoAkka.Gates;

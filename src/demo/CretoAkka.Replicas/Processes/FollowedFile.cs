@@ -29,7 +29,7 @@ internal sealed class FollowedFile : IDisposable
         _circuits = PeerCircuits.Get(system);
         _log = system.Log;
         (_settings, _others) = (configuration.ToSettings(), OthersOf(configuration));
-        _watch = new FileWatch(_log, Read);
+        _watch = new FileWatch(_log, Read, TimeProvider.System);
     }
 
     /// <summary>Starts to watch the file, with the files that it includes.</summary>

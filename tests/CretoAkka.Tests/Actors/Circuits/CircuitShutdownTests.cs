@@ -1,5 +1,5 @@
 using Akka.Actor;
-using CretoAkka.Channels;
+using CretoAkka.Channels.Shutdown;
 using CretoAkka.Circuits;
 using CretoAkka.Peers;
 using CretoAkka.Tests.Support.Virtual;

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.TestKit;
-using CretoAkka.Channels;
+using CretoAkka.Channels.Shutdown;
 using CretoAkka.Sessions;
 using CretoAkka.Tests.Support;
 using static CretoAkka.Circuits.CircuitProtocol;

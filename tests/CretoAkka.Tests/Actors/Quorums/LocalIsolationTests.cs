@@ -1,5 +1,5 @@
 using Akka.Actor;
-using CretoAkka.Channels;
+using CretoAkka.Channels.Shutdown;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Quorums;
 using CretoAkka.Tests.Support.Virtual;

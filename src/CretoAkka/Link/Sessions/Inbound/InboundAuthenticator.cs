@@ -1,5 +1,6 @@
 using Akka.Actor;
 using CretoAkka.Authentication;
+using CretoAkka.Core.Sessions;
 using CretoAkka.Gates;
 using CretoAkka.Metrics;
 using CretoAkka.Wire;

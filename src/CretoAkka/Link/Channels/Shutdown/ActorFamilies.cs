@@ -3,7 +3,7 @@ using Akka.Routing;
 using CretoAkka.AkkaInternals;
 using CretoAkka.Core.Mailboxes;
 
-namespace CretoAkka.Channels;
+namespace CretoAkka.Channels.Shutdown;
 
 /// <summary>
 /// Some actors and those to which they may pass work: their descendants, and the local routees of groups among them.

@@ -3,7 +3,7 @@ using Akka.Event;
 using CretoAkka.AkkaInternals;
 using CretoAkka.Configuration;
 
-namespace CretoAkka.Channels;
+namespace CretoAkka.Channels.Shutdown;
 
 /// <summary>
 /// Adds tasks to the <see cref="CoordinatedShutdown"/> of an actor system, but waits until other code has created that

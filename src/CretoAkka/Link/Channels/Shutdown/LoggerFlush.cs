@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using CretoAkka.AkkaInternals;
 
-namespace CretoAkka.Peers;
+namespace CretoAkka.Channels.Shutdown;
 
 /// <summary>
 /// Waits until Akka's loggers have handled what is in their mailboxes, but for at most two seconds. A logger that is

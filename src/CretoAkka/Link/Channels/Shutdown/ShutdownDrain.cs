@@ -5,7 +5,7 @@ using CretoAkka.Gates;
 using CretoAkka.Sessions;
 using CretoAkka.Sessions.Outbound;
 
-namespace CretoAkka.Channels;
+namespace CretoAkka.Channels.Shutdown;
 
 /// <summary>
 /// One channel's part in a <see cref="ShutdownFlush"/>. A stopping node waits only for a peer whose circuit is closed

@@ -6,7 +6,7 @@ using CretoAkka.AkkaInternals;
 using CretoAkka.Logs;
 using static CretoAkka.Circuits.CircuitProtocol;
 
-namespace CretoAkka.Peers;
+namespace CretoAkka.Channels.Shutdown;
 
 /// <summary>
 /// Counts the messages that become dead letters while the node stops, because their circuit's actor has ended. Logs the

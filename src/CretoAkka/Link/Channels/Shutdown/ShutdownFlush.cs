@@ -7,14 +7,14 @@ using CretoAkka.Payloads;
 using CretoAkka.Sessions;
 using CretoAkka.Sessions.Inbound;
 
-namespace CretoAkka.Channels;
+namespace CretoAkka.Channels.Shutdown;
 
 /// <summary>
 /// Delays the node's shutdown until it has sent its queued messages, and has handled those that it has acknowledged.
 /// The flush runs in its own phase of Akka's <see cref="CoordinatedShutdown"/>.
 /// </summary>
 /// <remarks>
-/// The flush has these stages:
+/// An orderly stop has these stages:
 /// <list type="number">
 /// <item>The circuits send their backlog. The node still accepts messages, for peers that are stopping too.</item>
 /// <item>The node defers new messages except replies, and the receiving actors empty their mailboxes.</item>
@@ -22,7 +22,13 @@ namespace CretoAkka.Channels;
 /// <item>The descendants and routees of those actors finish the work that was passed on to them.</item>
 /// <item>The circuits send the answers. They may pass messages to the fallback router.</item>
 /// <item>The router passes what it holds to the circuits of healthy peers, which then flush once more.</item>
+/// <item>
+/// When the actors have stopped, <see cref="LateMessages"/> logs what was dropped, and <see cref="LoggerFlush"/> waits
+/// for the loggers.
+/// </item>
 /// </list>
+/// <see cref="ShutdownTasks"/> starts the flush. A <see cref="ShutdownDrain"/> sends for each circuit, and a
+/// <see cref="MailboxFlush"/> waits for the actors.
 /// </remarks>
 internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
 {

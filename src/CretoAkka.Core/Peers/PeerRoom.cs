@@ -1,14 +1,12 @@
-using CretoAkka.Gates;
+namespace CretoAkka.Core.Peers;
 
-namespace CretoAkka.Peers;
-
-/// <summary>Decides whether the limits on peers have room for one more, and which peer must give way. Pure.</summary>
+/// <summary>Decides whether the limits on peers have room for one more, and which peer must give way.</summary>
 /// <param name="FreePlaces">The free places in <c>max-peers</c>. Listed peers can exceed that limit.</param>
 /// <param name="FreeUnknownPlaces">Those in <c>max-unknown-peers</c>. Null if that limit does not apply.</param>
 internal readonly record struct PeerRoom(int FreePlaces, int? FreeUnknownPlaces)
 {
     /// <summary>Returns what a new peer needs. The settings have been checked to list no more peers than fit.</summary>
-    public Vacancy ForNew(PeerRole role) => role.IsListed ? Vacancy.Free
+    public Vacancy ForNew(bool isListed) => isListed ? Vacancy.Free
         : FreePlaces <= 0 && ForUnknown == Vacancy.Free ? Vacancy.ReplaceAny
         : ForUnknown;
 
@@ -19,12 +17,6 @@ internal readonly record struct PeerRoom(int FreePlaces, int? FreeUnknownPlaces)
         0 => Vacancy.ReplaceUnknown,
         _ => Vacancy.None,
     };
-
-    /// <summary>
-    /// Returns whether a new peer may replace one that is only idle. Otherwise it may replace only one that is gone, so
-    /// that made-up names cannot displace the working peers of this node.
-    /// </summary>
-    public static bool MayReplaceIdle(PeerRole role, bool isMember) => !role.IsClient(isMember);
 }
 
 /// <summary>How a peer can get its place.</summary>

@@ -1,6 +1,4 @@
-using CretoAkka.Core;
-
-namespace CretoAkka.Authentication;
+namespace CretoAkka.Core.Sessions;
 
 /// <summary>
 /// Lets a slow signer rest between the hellos of one session, or between the answers to them. Not thread-safe.

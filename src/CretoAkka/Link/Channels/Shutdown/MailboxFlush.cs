@@ -5,7 +5,7 @@ using CretoAkka.AkkaInternals;
 using CretoAkka.Core.Mailboxes;
 using CretoAkka.Payloads;
 
-namespace CretoAkka.Channels;
+namespace CretoAkka.Channels.Shutdown;
 
 /// <summary>
 /// Waits until some actors have handled the messages that are in their mailboxes now, and then tells its parent
