@@ -5,7 +5,7 @@ namespace CretoAkka.TestSupport;
 /// <summary>The command lines of the tool <c>creto</c>, and the meaning of its first and last line.</summary>
 internal static class CretoTool
 {
-    private static readonly string Executable = BuildOutput.Of("CretoAkka.Node");
+    public static readonly string Executable = BuildOutput.Of("CretoAkka.Node");
 
     public static ChildProcess Start(params string[] arguments) => StartIn(Path.GetTempPath(), home: null, arguments);
 

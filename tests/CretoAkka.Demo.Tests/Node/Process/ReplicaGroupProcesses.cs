@@ -57,11 +57,14 @@ internal sealed class ReplicaGroupProcesses : IAsyncDisposable
     public Uri UrlOf(string name) => new(string.Create(
         CultureInfo.InvariantCulture, $"http://127.0.0.1:{_firstHttp + Names.ToList().IndexOf(name)}"));
 
-    /// <summary>Starts all replicas.</summary>
-    public async Task StartAsync()
+    /// <summary>Starts all replicas, with today's tool unless the assembly of another is given.</summary>
+    public async Task StartAsync(string? tool = null)
     {
         foreach (var name in Names)
-            _processes[name] = CretoTool.Start("replica", "--config", ConfigOf(name));
+        {
+            string[] arguments = ["replica", "--config", ConfigOf(name)];
+            _processes[name] = tool is null ? CretoTool.Start(arguments) : new("dotnet", [tool, .. arguments]);
+        }
         foreach (var name in Names)
             Assert.Equal(UrlOf(name), await this[name].UrlAsync());
     }

@@ -110,6 +110,32 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
         await AssertLinearizableAsync();
     }
 
+    [HistoryFact]
+    public async Task A_rolling_upgrade_from_the_previous_release_loses_no_write_and_every_store_opens()
+    {
+        using var release = new TemporaryDirectory();
+        await _group.StartAsync(await PreviousRelease.BuildToolAsync(Directory.CreateDirectory(release.Path).FullName));
+        var (keys, value) = (Enumerable.Range(0, 40).Select(i => $"old-{i}").ToList(), new string('v', 4000));
+        foreach (var key in keys)
+            await PutAsync("node-1", key, value);
+        _load = _group.Load("10m");
+
+        foreach (var name in _group.Names.Reverse())
+        {
+            await ProgressAsync($"{name} still runs the previous release");
+            _group[name].Terminate();
+            Assert.True(await _group[name].ExitAsync() == 0, _group[name].AllOutput);
+            await ProgressAsync($"{name} has ended");
+            await _group.RestartAsync(name);
+            Assert.Equal("Voting", (await StatusAsync(name)).GetProperty("mode").GetString()); // It has its store.
+            await ServesAsync(name);
+        }
+
+        await AssertLinearizableAsync();
+        foreach (var (name, key) in _group.Names.SelectMany(name => keys.Select(key => (name, key))))
+            Assert.Equal(value, await GetAsync(name, key));
+    }
+
     [SignalFact]
     public async Task A_replica_whose_file_is_damaged_says_so_takes_the_state_over_and_keeps_the_file()
     {

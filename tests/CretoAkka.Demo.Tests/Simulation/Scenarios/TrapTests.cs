@@ -37,8 +37,8 @@ public sealed class TrapTests(ITestOutputHelper output)
         },
         {
             "state-of-several-messages",
-            new("a large part of a state is cut short", "CretoAkka.Pbft/Replication/FetchServer.cs",
-                "(replica.Id, part)", "(replica.Id, Bytes.Of(part.Span[..Math.Min(part.Length, 15_000)]))")
+            new("a state of several parts is not restored", "CretoAkka.Pbft/Replication/Checkpointing.cs",
+                "(!replica.Execution.State.Try", "(content.Length < 16_000 && !replica.Execution.State.Try")
         },
         {
             "votes-lost-with-a-disk",

@@ -1,6 +1,6 @@
-namespace CretoAkka.EndToEnd.Tests.Packages;
+namespace CretoAkka.TestSupport;
 
-/// <summary>A test that builds an earlier release. Without the Git history it is skipped, but in CI it fails.</summary>
+/// <summary>A test that builds the previous release. Without the Git history it is skipped, but in CI it fails.</summary>
 internal sealed class HistoryFactAttribute : FactAttribute
 {
     public HistoryFactAttribute()
