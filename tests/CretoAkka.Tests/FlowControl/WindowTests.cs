@@ -74,6 +74,19 @@ public sealed class WindowTests : VirtualNetworkTest
         Assert.Equal(100, b.Received.Messages.Count);
     }
 
+    [Fact]
+    [Trait("Decision", "D18")]
+    public void A_forged_tiny_limit_does_not_make_chunks_tiny()
+    {
+        Network.Wire("b", "a").Carries = m => [m is Welcome w ? w with { MaxBytes = 100 } : m];
+        var (a, b) = Joined();
+
+        a.Circuits.Send(B, new byte[100_000]);
+        Network.PassUntil(() => b.Received.Messages.Count == 1, OpenTimeout);
+
+        Assert.Equal(7, Network.LogOf<Frame>("a").Count(frame => frame.What.Position.Chunk is not null));
+    }
+
     [Theory]
     [InlineData(false, 1)]
     [InlineData(true, 0)]

@@ -41,7 +41,8 @@ public sealed class TrustingNodeTests() : CodecTest("""
 
     [Fact]
     public void A_trusting_receiver_reads_types_that_only_the_sender_has_registered() => Assert.All(
-        (object[])[new Vote(1), new List<Vote> { new(1) }, new Ballot(Role.Leader, new(2)), Role.Leader],
+        (object[])[new Vote(1), new List<Vote> { new(1) }, new Ballot(Role.Leader, new(2)), Role.Leader,
+            new Status.Success(new Vote(3))],
         message =>
         {
             var written = Write(Trusting, message);

@@ -9,13 +9,13 @@ namespace CretoAkka.Pbft.Transfer;
 /// </summary>
 internal sealed class StateTransfer(int replicas, int self)
 {
-    /// <summary>The maximum number of parts in one request. The source must send them all.</summary>
-    public const int MostAsked = 8;
+    /// <summary>The maximum number of parts in one request. They fit into an ordinary answer of 64 KiB.</summary>
+    public const int MostAsked = 3;
 
-    /// <summary>The size of a full answer in bytes, including headers and signatures.</summary>
-    public const int AnswerBytes = MostAsked * (MessageLimits.Chunk + 1024);
+    /// <summary>The size of an answer with eight parts, as replicas of 1.9.0 ask for, including signatures.</summary>
+    public const int AnswerBytes = 8 * (MessageLimits.Chunk + 1024);
 
-    private const int MostOwed = 2 * MostAsked;
+    private const int MostOwed = 16;
 
     // Which source was asked for a part.
     private readonly Dictionary<Digest, int> _asked = [];
