@@ -23,6 +23,10 @@ public static class CircuitDashboardExtensions
     /// </exception>
     /// <remarks>
     /// <para>
+    /// The page and its API answer only this machine, until you add <c>RequireAuthorization</c> or
+    /// <c>AllowAnonymous</c>, or list another machine in <c>creto.dashboard.nodes</c>.
+    /// </para>
+    /// <para>
     /// The API has <c>GET /api/circuits</c> (the state as JSON) and <c>GET /api/circuits/stream</c> (server-sent
     /// events). It also has <c>POST /api/circuits/{id}/{act}</c>, which refuses every request unless
     /// <c>creto.dashboard.allow-control</c> is on. To address a named instance of circuits, add <c>?instance=name</c>
@@ -63,6 +67,7 @@ public static class CircuitDashboardExtensions
         }
 
         var group = routes.MapGroup("");
+        PageAccess.Guard(group, views, options.HowToOpen);
         PageEndpoints.Map(group, path, hasOwnApi: earlierPages > 0, views);
         MapApi(group.MapGroup("").WithOrder(earlierPages), views); // For equal paths, the lowest order wins.
         if (earlierPages > 0)

@@ -23,9 +23,9 @@ public static class CircuitBreakerHostingExtensions
     /// <returns>The same <paramref name="builder"/>.</returns>
     /// <remarks>
     /// <para>
-    /// Call this method after <c>AddHocon</c> and before <c>WithActors</c>. It must follow <c>AddHocon</c> because it
-    /// appends the Akka.Remote settings of <c>reference.conf</c> as a fallback of the HOCON added so far. It must
-    /// precede <c>WithActors</c> so that your actors find the circuits' supervisor in the registry, under the key
+    /// Call this method after <c>AddHocon</c> and <c>AddSetup</c>, because it completes the settings of Akka.Remote:
+    /// it adds the defaults of <c>reference.conf</c>, and with signing keys also untrusted mode and the filter. Call it
+    /// before <c>WithActors</c>, so that your actors find the circuits' supervisor in the registry, under the key
     /// <see cref="PeerSupervisor"/>.
     /// </para>
     /// <para>
@@ -115,7 +115,10 @@ public static class CircuitBreakerHostingExtensions
             HostedSettings.Of(builder).Add(path);
         else
             builder.AddStartup((system, _) => Warn(system, configuration));
-        return builder.AddHocon(configuration.ToOwnConfig(without: isWatched ? Root : null), mode);
+        builder.AddHocon(configuration.ToOwnConfig(without: isWatched ? Root : null), mode);
+        if (HostedSettings.Of(builder).StartsCircuits)
+            Protect(builder); // The file may have replaced a list that held the filter.
+        return builder;
     }
 
     private static void Warn(ActorSystem system, CretoConfiguration configuration)
@@ -132,6 +135,7 @@ public static class CircuitBreakerHostingExtensions
         if (!settings.StartsCircuits)
             Start(builder);
         settings.StartsCircuits = true;
+        Protect(builder);
         if (section is not null)
             settings.Add(Root, section);
         if (configure is not null)
@@ -141,6 +145,12 @@ public static class CircuitBreakerHostingExtensions
             settings.Add(Root, options);
         }
         return builder;
+    }
+
+    private static void Protect(AkkaConfigurationBuilder builder)
+    {
+        if (builder.Setups.Any(setup => setup is PeerCircuitsSetup { Authenticator: not null }))
+            builder.AddHocon(RemoteProtection.Above(builder.Configuration.Value), HoconAddMode.Prepend);
     }
 
     private static void Start(AkkaConfigurationBuilder builder)

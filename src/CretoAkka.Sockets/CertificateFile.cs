@@ -19,9 +19,8 @@ internal sealed class CertificateFile
     public CertificateFile(Config ssl)
     {
         if (OtherSource(ssl) is { } source)
-            throw new ConfigurationException(
-                $"CretoAkka.Sockets does not support {source}. Name a file in "
-                + $"{TransportSettings.Section}.ssl.{PathKey} instead, or pass a DotNettySslSetup.");
+            throw TransportSettings.NeedsDotNetty(
+                source, $"Name a file in {TransportSettings.Section}.ssl.{PathKey}, pass a DotNettySslSetup");
         Path = ssl.GetString(PathKey, "");
         _keyPath = TransportSettings.Text(ssl, "certificate.key-path");
         _password = ssl.GetString("certificate.password");

@@ -21,6 +21,7 @@ internal sealed class Connection(
     : AssociationHandle(local, remote)
 {
     private static readonly StreamPipeReaderOptions ReaderOptions = new(bufferSize: 64 << 10, leaveOpen: true);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly SendBuffer _output = new(settings.Framing, settings.MaxUnsentBytes);
     private readonly TaskCompletionSource _closing = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -43,6 +44,9 @@ internal sealed class Connection(
     public async Task RunAsync(TimeProvider time, TransportLog log)
     {
         var (sending, receiving) = (SendAsync(log), ReceiveAsync(time, log));
+        using var watch = settings.AcknowledgementTimeout > TimeSpan.Zero
+            ? time.CreateTimer(_ => CloseIfUnacknowledged(log), null, CheckInterval, CheckInterval)
+            : null;
         await Task.WhenAny(_closing.Task, sending, receiving).ConfigureAwait(false);
         await receiving.WaitAsync(settings.CloseTimeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Close();
@@ -50,6 +54,14 @@ internal sealed class Connection(
         await Task.WhenAll(sending, receiving).ConfigureAwait(false);
         await stream.DisposeAsync().ConfigureAwait(false);
         _ = NotifyClosedAsync();
+    }
+
+    private void CloseIfUnacknowledged(TransportLog log)
+    {
+        if (!TcpInfo.Of(network.Socket).IsUnacknowledgedFor(settings.AcknowledgementTimeout))
+            return;
+        log.NoAcknowledgement(RemoteAddress, settings.AcknowledgementTimeout);
+        Close();
     }
 
     private async Task SendAsync(TransportLog log)

@@ -14,7 +14,8 @@ namespace CretoAkka.Sockets;
 
 /// <summary>
 /// A transport for Akka.Remote on .NET's own sockets, with the addresses, bytes and settings of the DotNetty transport.
-/// To use it, set <c>akka.remote.dot-netty.tcp.transport-class</c> to
+/// It is CretoAkka's default. Without that library, set
+/// <c>akka.remote.dot-netty.tcp.transport-class</c> to
 /// <c>"CretoAkka.Sockets.SocketTransport, CretoAkka.Sockets"</c>. Thread-safe.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "Akka calls Shutdown, and the token source has no timer.")]
@@ -61,7 +62,10 @@ public sealed class SocketTransport : Transport
     /// <inheritdoc/>
     public override async Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
     {
-        _ = _tls?.Value; // Thrown from the constructor, an error would hide behind a TargetInvocationException.
+        // Thrown from the constructor, these errors would hide behind a TargetInvocationException.
+        if (_settings.Unsupported is { } key)
+            throw TransportSettings.NeedsDotNetty($"{TransportSettings.Section}.{key}", "Remove that setting");
+        _ = _tls?.Value;
         var socket = await BindAsync().ConfigureAwait(false);
         var port = _settings.PublicPort ?? ((IPEndPoint)socket.LocalEndPoint!).Port;
         _address = AddressOf(_settings.PublicHostname, port);

@@ -22,7 +22,7 @@ internal sealed class TlsCredentials
     private (X509Certificate2? Own, bool HasExpired, string? Fault) _lastCheck;
 
     /// <summary>Loads both.</summary>
-    /// <exception cref="ConfigurationException">A source is unusable.</exception>
+    /// <exception cref="ConfigurationException">A source is unusable, or mutual TLS has no authority.</exception>
     public TlsCredentials(TlsSettings settings, TransportLog log)
     {
         (_log, _isMutual, _checksChain) = (log, settings.IsMutual, settings.ChecksChain);
@@ -34,8 +34,10 @@ internal sealed class TlsCredentials
             ? Follow(() => ReadCertificate(setup), "The DotNettySslSetup needs a certificate with its private key.")
             : Follow(new CertificateFile(settings.Section));
         _certificate.CheckRenewal = settings.ChecksChain ? CheckRenewal : null;
-        if (settings is { AuthorityFile: null, IsMutual: true, Validator: null })
-            log.AnyAuthorityIsTrusted();
+        if (settings is { AuthorityFile: null, IsMutual: true, ChecksChain: true })
+            throw new ConfigurationException(
+                "Mutual TLS would admit a certificate from any public authority. Put the authority of your nodes into "
+                + $"a PEM file, and name that file in {TransportSettings.Section}.{TlsSettings.AuthorityKey}.");
         if (settings.Setup is not null && TransportSettings.Text(settings.Section, CertificateFile.PathKey) is not null)
             log.SettingIsIgnored($"ssl.{CertificateFile.PathKey}", "a DotNettySslSetup overrides it");
     }

@@ -52,6 +52,15 @@ internal sealed class TransportLog(ILoggingAdapter log, TimeProvider time)
                 peer.Host, peer.Port, failure.Message.TrimEnd('.'));
     }
 
+    public void NoAcknowledgement(Address peer, TimeSpan timeout)
+    {
+        if (ShouldWarn(peer.Host, nameof(NoAcknowledgement)))
+            log.Warning(
+                "Closed the connection with {Host}:{Port}, because that machine has acknowledged no packet for "
+                + "{Seconds} s. Check the machine, and the network and firewalls on the way",
+                peer.Host, peer.Port, timeout.TotalSeconds);
+    }
+
     public void AcceptFailed(Exception failure)
     {
         if (ShouldWarn(null, failure.Message))
@@ -65,11 +74,6 @@ internal sealed class TransportLog(ILoggingAdapter log, TimeProvider time)
 
     public void SettingIsIgnored(string key, string reason) =>
         log.Warning("{Section}.{Key} has no effect, because {Cause}", TransportSettings.Section, key, reason);
-
-    public void AnyAuthorityIsTrusted() => log.Warning(
-        "Mutual TLS admits a certificate from any authority that this machine trusts, including the public ones. Name "
-        + "your own authority in {Section}.{Key}",
-        TransportSettings.Section, TlsSettings.AuthorityKey);
 
     public void RenewalFailed(string cause) =>
         log.Warning("TLS keeps the last good certificates until this is corrected: {Cause}", cause);

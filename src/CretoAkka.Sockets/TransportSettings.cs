@@ -22,7 +22,9 @@ internal sealed class TransportSettings
     {
         // Akka still lets the section of DotNetty's predecessor override every setting, including those of TLS.
         var tcp = root.GetConfig("akka.remote.helios.tcp") is { } helios ? helios.WithFallback(section) : section;
-        Choice(tcp, "transport-protocol", "tcp");
+        Unsupported = tcp.GetString("transport-protocol", "tcp") is not ("tcp" or "TCP") ? "transport-protocol"
+            : tcp.GetBoolean("enable-backwards-compatibility") ? "enable-backwards-compatibility"
+            : null;
         Hostname = Text(tcp, "hostname") ?? "0.0.0.0";
         Port = tcp.GetInt("port", 2552);
         PublicHostname = Text(tcp, "public-hostname") ?? Hostname;
@@ -37,6 +39,7 @@ internal sealed class TransportSettings
         ReceiveBufferSize = Size(tcp, "receive-buffer-size");
         MaxUnsentBytes = Math.Max(MinUnsentBytes, Size(tcp, "write-buffer-high-water-mark") ?? 0);
         ConnectionTimeout = tcp.GetTimeSpan("connection-timeout", TimeSpan.FromSeconds(15));
+        AcknowledgementTimeout = tcp.GetTimeSpan("acknowledgement-timeout", TimeSpan.Zero);
         CloseTimeout = root.GetTimeSpan("akka.remote.flush-wait-on-shutdown", TimeSpan.FromSeconds(2));
         LogsTraffic = tcp.GetBoolean("log-transport");
         Ssl = tcp.GetBoolean("enable-ssl") ? tcp.GetConfig("ssl") ?? Config.Empty : null;
@@ -47,6 +50,9 @@ internal sealed class TransportSettings
         if (Framing.MaxLength < MinFrameSize)
             throw Invalid("maximum-frame-size", tcp.GetString("maximum-frame-size"), "at least 32000b");
     }
+
+    /// <summary>The key of a setting that only DotNetty can honour, or null.</summary>
+    public string? Unsupported { get; }
 
     public string Hostname { get; }
 
@@ -84,6 +90,9 @@ internal sealed class TransportSettings
     /// <summary>How long it may take to open a connection, including the TLS handshake.</summary>
     public TimeSpan ConnectionTimeout { get; }
 
+    /// <summary>How long the peer's machine may leave packets unacknowledged. Zero means no limit.</summary>
+    public TimeSpan AcknowledgementTimeout { get; }
+
     /// <summary>How long a closing connection may take to send its remaining frames.</summary>
     public TimeSpan CloseTimeout { get; }
 
@@ -104,6 +113,11 @@ internal sealed class TransportSettings
     /// <summary>Creates the error for a key of this section.</summary>
     public static ConfigurationException Invalid(string key, string? value, string expected) =>
         new(Expected(key, value, expected));
+
+    /// <summary>Creates the error for a setting that only DotNetty can honour.</summary>
+    public static ConfigurationException NeedsDotNetty(string what, string remedy) => new(
+        $"The socket transport does not support {what}. {remedy}, or select DotNetty with this line: "
+        + $"{Section}.transport-class = \"Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote\"");
 
     /// <summary>Returns the sentence that says what a key of this section needs.</summary>
     public static string Expected(string key, string? value, string expected) =>

@@ -8,7 +8,7 @@ internal static class ProjectReferences
         ["CretoAkka.Core"] = [],
         ["CretoAkka.Pbft"] = [],
         ["CretoAkka.Simulation"] = ["CretoAkka", "CretoAkka.Pbft"],
-        ["CretoAkka"] = ["CretoAkka.Core"],
+        ["CretoAkka"] = ["CretoAkka.Core", "CretoAkka.Sockets"],
         ["CretoAkka.Clustering"] = ["CretoAkka"],
         ["CretoAkka.Authentication"] = ["CretoAkka"],
         ["CretoAkka.Prometheus"] = ["CretoAkka"],
@@ -25,7 +25,7 @@ internal static class ProjectReferences
         ["CretoAkka.Replicas"] =
         [
             "CretoAkka", "CretoAkka.Authentication", "CretoAkka.Clustering", "CretoAkka.Dashboard", "CretoAkka.Pbft",
-            "CretoAkka.Prometheus", "CretoAkka.Simulation", "CretoAkka.Sockets",
+            "CretoAkka.Prometheus", "CretoAkka.Simulation",
         ],
         ["CretoAkka.Experiments"] = ["CretoAkka.Replicas", "CretoAkka.Testing"],
         ["CretoAkka.Node"] =
@@ -33,10 +33,10 @@ internal static class ProjectReferences
 
         // Nothing references the samples. Each uses the packages that its reader would use.
         ["ActorRaft"] = ["CretoAkka"],
-        ["BareNode"] = ["CretoAkka", "CretoAkka.Persistence", "CretoAkka.Sockets"],
+        ["BareNode"] = ["CretoAkka", "CretoAkka.Persistence"],
         ["CallingClient"] = ["CretoAkka"],
-        ["ClusteredNode"] = ["CretoAkka.Clustering", "CretoAkka.Hosting", "CretoAkka.Sockets"],
-        ["CretoNode"] = ["CretoAkka.Dashboard", "CretoAkka.Hosting", "CretoAkka.Prometheus", "CretoAkka.Sockets"],
+        ["ClusteredNode"] = ["CretoAkka.Clustering", "CretoAkka.Hosting"],
+        ["CretoNode"] = ["CretoAkka.Dashboard", "CretoAkka.Hosting", "CretoAkka.Prometheus"],
         ["HostedNode"] = ["CretoAkka.Hosting"],
         ["OwnConnections"] = ["CretoAkka"],
         ["RaftNode"] = ["CretoAkka.Http"],

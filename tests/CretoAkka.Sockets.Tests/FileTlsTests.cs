@@ -12,7 +12,7 @@ public sealed class FileTlsTests(Certificates certificates) : PemTest(certificat
     public async Task Only_the_authorities_of_the_file_count_in_both_directions()
     {
         var node = await StartAsync(Write("a"));
-        var trustedByMachine = await StartAsync(Tls() + Tcp.Set("ssl.suppress-validation = on"));
+        var trustedByMachine = await StartAsync(Tls(namesAuthority: false) + Tcp.Set("ssl.suppress-validation = on"));
 
         await AssertConnectAsync(node, await StartAsync(Write("b")));
         await AssertRefusesAsync(node, trustedByMachine, Untrusted);
@@ -60,11 +60,20 @@ public sealed class FileTlsTests(Certificates certificates) : PemTest(certificat
     }
 
     [Fact]
-    public async Task A_node_warns_once_unless_its_own_authorities_protect_it()
+    public async Task Mutual_tls_that_validates_does_not_start_without_a_file_of_authorities()
     {
+        var hocon = Tls(namesAuthority: false) + Tcp.Set("ssl.suppress-validation = off");
+
+        var refusal = await Assert.ThrowsAsync<ConfigurationException>(() => StartAsync(hocon));
+
+        Assert.Contains("tcp.ssl.authority-file", refusal.Message, StringComparison.Ordinal);
+        Assert.Empty((await StartAsync(hocon + Tcp.Set("ssl.suppress-validation = on"))).StartWarnings);
         Assert.Empty((await StartAsync(Write("a"))).StartWarnings);
-        Assert.Contains(
-            "any authority", Assert.Single((await StartAsync(Tls())).StartWarnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_file_of_authorities_without_tls_gets_a_warning()
+    {
         var plain = await StartAsync(Write("b") + Tcp.Set("enable-ssl = off"));
         Assert.Contains("enable-ssl is off", Assert.Single(plain.StartWarnings), StringComparison.Ordinal);
     }

@@ -63,7 +63,7 @@ public sealed class OwnChainTests(Certificates certificates) : ChainTest(certifi
     public async Task Only_a_node_that_checks_chains_warns_of_its_own(bool suppresses, bool hasValidator, bool warns)
     {
         CertificateValidationCallback? validator = hasValidator ? (_, _, _, _, _) => true : null;
-        var setup = new DotNettySslSetup(Import(Issue("node", Group)), suppresses, true, validator);
+        var setup = new DotNettySslSetup(Import(Issue("node", Group)), suppresses, hasValidator, validator);
 
         var node = await StartAsync(Tcp.Set("enable-ssl = on"), setup);
 
@@ -73,7 +73,8 @@ public sealed class OwnChainTests(Certificates certificates) : ChainTest(certifi
     [Fact]
     public async Task A_certificate_for_servers_only_is_enough_without_mutual_authentication()
     {
-        var node = await StartAsync(Tls("for servers only") + Tcp.Set("ssl.require-mutual-authentication = off"));
+        var node = await StartAsync(
+            Tls("for servers only", namesAuthority: false) + Tcp.Set("ssl.require-mutual-authentication = off"));
 
         Assert.Empty(node.StartWarnings);
     }

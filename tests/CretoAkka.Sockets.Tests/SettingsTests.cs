@@ -88,9 +88,23 @@ public sealed class SettingsTests(Certificates certificates) : TransportTest(cer
     [Theory]
     [InlineData("byte-order", "middle-endian")]
     [InlineData("maximum-frame-size", "31999b")]
-    [InlineData("transport-protocol", "udp")]
     public void An_invalid_value_refuses_the_start_and_names_its_key(string key, string value) => Assert.Contains(
         $"akka.remote.dot-netty.tcp.{key} is '{value}'",
         $"{Record.Exception(() => StartNode(Driver.Sockets, Tcp.Set($"{key} = {value}")))}",
         StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("transport-protocol = udp")]
+    [InlineData("enable-backwards-compatibility = on")]
+    [InlineData("enable-ssl = on, ssl.certificate.use-thumbprint-over-file = on")]
+    public void A_setting_that_needs_dotnetty_refuses_the_start_with_the_line_that_selects_it(string setting)
+    {
+        const string Line = "akka.remote.dot-netty.tcp.transport-class = ";
+
+        var refusal = Record.Exception(() => StartNode(Driver.Sockets, Tcp.Set(setting)))!.Message;
+
+        var advice = refusal[refusal.IndexOf(Line, StringComparison.Ordinal)..(refusal.LastIndexOf('"') + 1)];
+        Assert.NotNull(Type.GetType(advice[Line.Length..].Trim('"')));
+        Assert.Contains("DotNetty", advice, StringComparison.Ordinal);
+    }
 }

@@ -19,7 +19,6 @@ public sealed class SetupTlsTests(Certificates certificates) : PemTest(certifica
     [InlineData("member", false, true, true)]
     [InlineData("outsider", true, true, false)]
     [InlineData("odd", true, true, false)]
-    [InlineData("member", false, false, false)]
     [InlineData("outsider", true, false, true)]
     [Trait("Category", "Long")]
     public async Task A_setup_admits_the_same_peers_as_on_dotnetty(

@@ -166,7 +166,8 @@ public sealed class TlsTests(Certificates certificates) : TransportTest(certific
     // A node with a valid certificate meets a peer with the given one, in each pairing of transports.
     private async Task CompareAsync(string certificate, string ssl, string? refusal, bool dials)
     {
-        var hocon = Tls() + Tcp.Set($"ssl {{ {ssl} }}");
+        var isLenient = ssl is not ("" or ChecksHost);
+        var hocon = Tls(namesAuthority: !isLenient) + Tcp.Set($"ssl {{ {ssl} }}");
         var bystander = StartNode(Driver.Sockets, hocon);
         foreach (var driver in Enum.GetValues<Driver>())
         {
@@ -184,7 +185,7 @@ public sealed class TlsTests(Certificates certificates) : TransportTest(certific
 
         Task<bool> AcceptsAsync(EchoNode node, Driver driver)
         {
-            var peer = StartNode(driver, Tls(certificate));
+            var peer = StartNode(driver, Tls(certificate, namesAuthority: certificate != "missing"));
             var (caller, listener) = dials ? (node, peer) : (peer, node);
             return caller.ConnectsAsync(listener.Address, () => node.Log.Says("TLS handshake"));
         }

@@ -68,15 +68,8 @@ internal static class DemoConfiguration
         // Detours are enabled here because demo.conf is also used by nodes without the keys that detours need.
         var configuration = CretoConfiguration.Reference.WithText(ReadDemo(), Name)
             .WithText("creto.session.detours = on", "the demo");
-
-        // TLS settings were written for DotNetty, which supports more sources of certificates.
-        if (file is null || !UsesTls(configuration.With(file)))
-            configuration = configuration.WithProfile("sockets");
         return file is null ? configuration : configuration.With(file);
     }
-
-    private static bool UsesTls(CretoConfiguration configuration) =>
-        configuration.ToConfig().GetString("akka.remote.dot-netty.tcp.enable-ssl") is "on" or "true" or "yes";
 
     private static string ReadDemo()
     {

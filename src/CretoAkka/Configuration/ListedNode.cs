@@ -22,7 +22,10 @@ internal static class ListedNode
         var listed = AddressOf(name, named.ToSettings());
         var own = ListeningAt(listed, named);
         own.CheckAkka();
-        var bootstrap = BootstrapSetup.Create().WithConfig(own.ToConfig());
+        var config = own.ToConfig();
+        if (setups.OfType<PeerCircuitsSetup>().LastOrDefault()?.Authenticator is not null)
+            config = RemoteProtection.Above(config).WithFallback(config);
+        var bootstrap = BootstrapSetup.Create().WithConfig(config);
         var system = Listen(listed, ActorSystemSetup.Create([bootstrap, new Name(name), .. setups]));
         try
         {

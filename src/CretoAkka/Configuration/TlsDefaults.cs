@@ -1,64 +1,74 @@
+using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
+using Akka.Remote.Transport.DotNetty;
 using CretoAkka.Configuration.Hocon;
 
 namespace CretoAkka.Configuration;
 
 /// <summary>Keeps settings that are unsafe on DotNetty away from nodes that use TLS.</summary>
 /// <remarks>
-/// With two defaults of <c>reference.conf</c>, a node soon dials a hung peer again. If that peer is then killed, the
-/// handshake fails, and DotNetty stops the healthy node. Other transports keep the longer times too, because their
-/// peers may use DotNetty.
+/// With the connection timeout of <c>reference.conf</c>, a node soon dials a hung peer again. If that peer is then
+/// killed, the handshake fails, and DotNetty stops the healthy node. Other transports keep the longer time too, because
+/// their peers may use DotNetty.
 /// </remarks>
 internal static class TlsDefaults
 {
-    /// <summary>The key that turns DotNetty's TLS on.</summary>
-    public const string Switch = "akka.remote.dot-netty.tcp.enable-ssl";
+    /// <summary>The key that turns TLS on.</summary>
+    public const string Switch = $"{Tcp}.enable-ssl";
 
-    private const string AuthorityFile = "akka.remote.dot-netty.tcp.ssl.authority-file";
-
-    private static readonly (string Key, string AkkaDefault)[] Unsafe =
-    [
-        ("akka.remote.transport-failure-detector.acceptable-heartbeat-pause", "120s"),
-        ("akka.remote.dot-netty.tcp.connection-timeout", "15s"),
-    ];
+    private const string Tcp = "akka.remote.dot-netty.tcp";
+    private const string AuthorityFile = $"{Tcp}.ssl.authority-file";
+    private const string ConnectionTimeout = $"{Tcp}.connection-timeout";
+    private const string TransportClass = $"{Tcp}.transport-class";
 
     /// <summary>Returns whether a configuration turns TLS on.</summary>
     public static bool IsOn(Config config) => IsOn(config.GetString(Switch, null));
 
-    /// <summary>Removes the two defaults if TLS is on, so that Akka's own apply. Written values stay.</summary>
+    /// <summary>Removes our connection timeout if TLS is on, so that Akka's applies. A written value stays.</summary>
     public static ObjectNode Apply(ObjectNode root) => IsOn((root.Find(Switch.Split('.')) as TextNode)?.Text)
-        ? Unsafe.Aggregate(root, static (rest, setting) => WithoutDefault(rest, setting.Key.Split('.')))
+        ? WithoutDefault(root, ConnectionTimeout.Split('.'))
         : root;
 
     /// <summary>Warns if DotNetty's TLS was turned on where <see cref="Apply"/> could not see it.</summary>
     public static void Check(Config config, ILoggingAdapter log)
     {
-        if (!IsOn(config) || !UsesDotNetty(config))
-            return;
-        var reference = CretoConfiguration.Reference.ToConfig();
-        var remedies = Unsafe.Where(setting => config.GetString(setting.Key, null) == reference.GetString(setting.Key))
-            .Select(setting => $"{setting.Key} = {setting.AkkaDefault}").ToList();
-        if (remedies.Count > 0)
+        if (IsOn(config) && UsesDotNetty(config) && config.GetString(ConnectionTimeout) == DefaultOf(ConnectionTimeout))
             log.Warning(
-                "Akka's TLS is on, with timeouts that are meant for plain TCP. A peer that is killed while it hangs "
-                + "can then stop this node. Set {Settings}",
-                string.Join(" and ", remedies));
+                "Akka's TLS is on, with a timeout that is meant for plain TCP. A peer that is killed while it hangs "
+                + "can then stop this node. Set {Key} = 15s",
+                ConnectionTimeout);
     }
 
-    /// <summary>Refuses a file of authorities that the transport would ignore.</summary>
-    public static void RequireSocketsForAuthorities(Config config)
+    /// <summary>Refuses mutual TLS on DotNetty that would admit every authority of this machine.</summary>
+    public static void RequireOwnAuthority(ExtendedActorSystem system)
     {
-        if (config.HasPath(AuthorityFile) && UsesDotNetty(config))
-            throw new CretoConfigurationException(ConfigurationProblem.OfValue(
-                ConfigurationOrigin.Unknown, AuthorityFile, config.GetString(AuthorityFile, null) ?? "",
-                "no such key on DotNetty, which would ignore the file and admit every authority of this machine. Add "
-                + "the package CretoAkka.Sockets, and include \"sockets\""));
+        var config = system.Settings.Config;
+        if (UsesDotNetty(config) && (config.HasPath(AuthorityFile) || AdmitsAnyAuthority(system)))
+            throw new CretoConfigurationException(ConfigurationProblem.OfText(
+                ConfigurationOrigin.Unknown,
+                "mutual TLS on DotNetty admits a certificate from any public authority, and ignores "
+                + $"{AuthorityFile}. Name your authority in that key, and set {TransportClass} = "
+                + $"\"{DefaultOf(TransportClass)}\". To stay on DotNetty, "
+                + "leave that key out, and pass a validator in a DotNettySslSetup",
+                found: null));
+    }
+
+    private static bool AdmitsAnyAuthority(ExtendedActorSystem system)
+    {
+        var config = system.Settings.Config;
+        return system.Provider.DefaultAddress.HasGlobalScope && IsOn(config)
+            && (system.Settings.Setup.Get<DotNettySslSetup>() is { HasValue: true, Value: var setup }
+                ? setup is { RequireMutualAuthentication: true, SuppressValidation: false, CustomValidator: null }
+                : config.GetBoolean($"{Tcp}.ssl.require-mutual-authentication", true)
+                    && !config.GetBoolean($"{Tcp}.ssl.suppress-validation"));
     }
 
     private static bool UsesDotNetty(Config config) =>
-        config.GetString("akka.remote.dot-netty.tcp.transport-class", null) is not { } transport
+        config.GetString(TransportClass, null) is not { } transport
         || transport.Contains("DotNetty", StringComparison.Ordinal);
+
+    private static string DefaultOf(string key) => CretoConfiguration.Reference.ToConfig().GetString(key);
 
     private static bool IsOn(string? value) => value is "on" or "true" or "yes";
 

@@ -4,7 +4,7 @@ using static CretoAkka.Benchmarks.Rounds.RoundSide;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>Compares quorum rounds through circuits with the same rounds by plain Tell, on both transports.</summary>
+/// <summary>Compares quorum rounds through circuits with the same rounds by plain Tell.</summary>
 internal sealed class RoundCases : IAsyncDisposable
 {
     private static readonly (string Name, string Unit, Func<RoundCost, double> Of)[] Figures =
@@ -15,23 +15,17 @@ internal sealed class RoundCases : IAsyncDisposable
         ("frames", "", cost => cost.Frames),
     ];
 
-    // A row's name ends with its suffix.
+    // A row's name ends with its suffix. The first row of each list compares our defaults with plain Akka.
     private static readonly (string Suffix, RoundSide Ours, RoundSide Theirs)[] Pairings =
     [
-        ("", ThroughCircuits, Tell),
-        ("-default", ThroughCircuits, Tell | DefaultSerializer),
-        ("-sockets", ThroughCircuits | OnSockets, Tell),
-        ("-tell-sockets", Tell | OnSockets, Tell),
+        ("", ThroughCircuits | OnSockets, Tell),
         ("-both-sockets", ThroughCircuits | OnSockets, Tell | OnSockets),
     ];
 
     private static readonly (string Suffix, RoundSide Ours, RoundSide Theirs)[] RecordPairings =
     [
-        ("-records", ThroughCircuits | DefaultSerializer, Tell | DefaultSerializer),
-        ("-records-sockets", ThroughCircuits | OnSockets | DefaultSerializer, Tell | DefaultSerializer),
-        ("-records-tell-sockets", Tell | OnSockets | DefaultSerializer, Tell | DefaultSerializer),
-        ("-records-both-sockets", ThroughCircuits | OnSockets | DefaultSerializer,
-            Tell | OnSockets | DefaultSerializer),
+        ("-records", ThroughCircuits | OnSockets | DefaultSerializer, Tell | DefaultSerializer),
+        ("-records-dotnetty", ThroughCircuits | DefaultSerializer, Tell | DefaultSerializer),
     ];
 
     private readonly Dictionary<RoundSide, RoundProcess> _processes = [];
@@ -59,7 +53,7 @@ internal sealed class RoundCases : IAsyncDisposable
                 $"{shape.What}, {NameOf(pairing.Ours)}",
                 sides[pairing.Ours].Measure(figure.Of),
                 sides[pairing.Theirs].Measure(figure.Of),
-                isTiming && pairing.Suffix == "-sockets" ? shape.Recorded : null)
+                isTiming && pairing.Suffix == "" ? shape.Recorded : null)
             {
                 Bound = isTiming && pairing.Suffix == "-records" ? shape.RecordsBound : null,
                 Unit = figure.Unit,

@@ -1,23 +1,21 @@
+using Akka.Actor;
 using CretoAkka.Benchmarks.Ratios;
 using CretoAkka.Benchmarks.Remote;
 using CretoAkka.Configuration;
 
 namespace CretoAkka.Benchmarks.Cases;
 
-/// <summary>Compares streams of messages through circuits on the socket transport and on DotNetty.</summary>
+/// <summary>Compares streams through circuits with default settings with plain Tell on DotNetty.</summary>
 internal sealed class TransportCases(RemotePair sockets, RemotePair dotNetty) : IAsyncDisposable
 {
-    private const double Recorded = 0.88;
-
     private static readonly (string Name, int Bytes, int Ahead)[] Streams =
         [("100b", 100, 300), ("1kb", 1_000, 300), ("10kb", 10_000, 30), ("70kb", 70_000, 4), ("100kb", 100_000, 3)];
 
     public static async Task<StartedCases> Start()
     {
-        var reference = CretoConfiguration.Reference;
         var cases = new TransportCases(
-            await RemotePair.Start(isSerialized: true, ahead: 1, reference.WithProfile("sockets").ToConfig()),
-            await RemotePair.Start(isSerialized: true, ahead: 1, reference.ToConfig()));
+            await RemotePair.Start(isSerialized: true, ahead: 1, CretoConfiguration.Reference.ToConfig()),
+            await RemotePair.Start(isSerialized: true, ahead: 1));
         return new(Streams.Select(stream => cases.Row(stream.Name, stream.Bytes, stream.Ahead)), cases);
     }
 
@@ -30,11 +28,13 @@ internal sealed class TransportCases(RemotePair sockets, RemotePair dotNetty) : 
     private Comparison Row(string name, int bytes, int ahead)
     {
         var message = Proposal.Of(bytes);
-        return new($"transport/{name}", $"messages of {bytes} bytes, on sockets", On("sockets", sockets),
-            On("DotNetty", dotNetty), Recorded);
-
-        Workload On(string transport, RemotePair pair) => Workload.Async(
-            $"circuits on {transport}",
-            times => pair.Arrivals.SendAll(times, _ => pair.Circuits.Send(pair.Peer, message), ahead));
+        return new(
+            $"transport/{name}",
+            $"messages of {bytes} bytes, acknowledged",
+            Workload.Async("circuits on sockets", times =>
+                sockets.Arrivals.SendAll(times, _ => sockets.Circuits.Send(sockets.Peer, message), ahead)),
+            Workload.Async("Tell on DotNetty", times =>
+                dotNetty.Arrivals.SendAll(times, _ => dotNetty.Target.Tell(message, ActorRefs.NoSender), ahead)),
+            Recorded: null);
     }
 }

@@ -6,7 +6,7 @@ using static System.FormattableString;
 
 namespace CretoAkka.Benchmarks.Links;
 
-/// <summary><c>link [--sockets]</c>: measures transfers and bursts on a link whose packets are delayed.</summary>
+/// <summary><c>link [--dotnetty]</c>: measures transfers and bursts on a link whose packets are delayed.</summary>
 internal static class LinkCommand
 {
     private static readonly (int Megabits, int Megabytes)[] Loads = [(100, 50), (10, 15)];
@@ -22,10 +22,10 @@ internal static class LinkCommand
 
     public static async Task<int> Run(string[] args)
     {
-        if (args is not ([] or ["--sockets"]) || !OperatingSystem.IsLinux())
+        if (args is not ([] or ["--dotnetty"]) || !OperatingSystem.IsLinux())
         {
             await Console.Error.WriteLineAsync(
-                "usage: link [--sockets]. It needs Linux, with unshare, ip and /dev/net/tun.");
+                "usage: link [--dotnetty]. It needs Linux, with unshare, ip and /dev/net/tun.");
             return 2;
         }
 
@@ -38,7 +38,7 @@ internal static class LinkCommand
             await inner.WaitForExitAsync();
             return inner.ExitCode;
         }
-        var (link, transport) = (new DelayedLink(), args is [] ? "" : "include \"sockets\"");
+        var (link, transport) = (new DelayedLink(), args is [] ? "" : Remote.RemotePair.DotNetty);
         await new BulkTransfer(3, usesCircuit: true, transport).RunAsync(); // Warm-up.
         await MeasureTransfersAsync(link, transport);
         await MeasureBurstsAsync(link, transport);

@@ -46,13 +46,11 @@ internal sealed class LinkedNodes(ActorSystem sender, ActorSystem receiver, IAct
         await Task.WhenAll(sender.Terminate(), receiver.Terminate());
     }
 
-    // Both sides keep Akka's long heartbeat pause, because with plain Tell the heartbeats queue behind the bulk data.
     private static ExtendedActorSystem Start(string name, int port, string hocon)
     {
         var text = $$"""
             {{hocon}}
             akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = remote }
-            akka.remote.transport-failure-detector.acceptable-heartbeat-pause = 120s
             akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{port}} }
             """;
         var system = ActorSystem.Create(name, CretoConfiguration.Reference.WithText(text, name).ToConfig());

@@ -18,6 +18,9 @@ internal sealed class RemotePair : IAsyncDisposable
     public const string Sockets =
         "akka.remote.dot-netty.tcp.transport-class = \"CretoAkka.Sockets.SocketTransport, CretoAkka.Sockets\"";
 
+    public const string DotNetty =
+        "akka.remote.dot-netty.tcp.transport-class = \"Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote\"";
+
     public const string Serializer =
         """
         akka.actor.serializers.proposal = "CretoAkka.Benchmarks.Remote.ProposalSerializer, CretoAkka.Benchmarks"

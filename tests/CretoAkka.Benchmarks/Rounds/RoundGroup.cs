@@ -25,7 +25,7 @@ internal sealed class RoundGroup(RoundShape shape, RoundSide side) : IAsyncDispo
     public async Task Start()
     {
         var serializer = side.HasFlag(RoundSide.DefaultSerializer) ? "" : RemotePair.Serializer;
-        var transport = side.HasFlag(RoundSide.OnSockets) ? RemotePair.Sockets : "";
+        var transport = side.HasFlag(RoundSide.OnSockets) ? RemotePair.Sockets : RemotePair.DotNetty;
         var hocon = string.Join('\n', RemotePair.Quiet, serializer, transport, FrameCounter.Hocon);
         var config = HasCircuits
             ? CretoConfiguration.Reference.WithText(hocon, "round").ToConfig()

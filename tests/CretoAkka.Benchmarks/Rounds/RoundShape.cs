@@ -29,9 +29,7 @@ internal sealed record RoundShape(string Name, string What, int Nodes, RoundPatt
     /// </summary>
     public bool ComparesRecords { get; init; }
 
-    /// <summary>
-    /// The bound for the time and CPU of circuits with plain records, relative to Tell. Both use DotNetty.
-    /// </summary>
+    /// <summary>The bound for time and CPU with plain records and default settings, relative to plain Akka.</summary>
     public double? RecordsBound { get; init; }
 
     /// <summary>The recorded time and CPU of circuits on sockets, relative to Tell on DotNetty.</summary>

@@ -4,9 +4,12 @@ using CretoAkka.Delivery.Tests.RandomFaults;
 
 namespace CretoAkka.Delivery.Tests.Twins;
 
-/// <summary>Nodes that use Akka's remote references, and never start their circuits.</summary>
-internal sealed class PlainNetwork(Layout layout) : Network(CretoConfiguration.Reference, layout)
+/// <summary>Nodes that use Akka's remote references on DotNetty, and never start their circuits.</summary>
+internal sealed class PlainNetwork(Layout layout)
+    : Network(CretoConfiguration.Reference.WithValue("akka.remote.dot-netty.tcp.transport-class", DotNetty), layout)
 {
+    private const string DotNetty = "Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote";
+
     private static readonly TimeSpan Attempt = TimeSpan.FromSeconds(5);
 
     public override char NodeOf(IActorRef sender, char receiver) => sender.Path.Address.System[0];

@@ -38,11 +38,6 @@ public sealed class TwinProperties(ITestOutputHelper output)
     public Task Circuits_match_remote_references_for_many_other_seeds() =>
         CheckAsync(Enumerable.Range(0, LongSeeds.Count(100)).Select(i => LongSeeds.First + i));
 
-    [Fact]
-    [Trait("Category", "Long")]
-    public Task Circuits_on_sockets_match_remote_references_on_dotnetty() =>
-        CheckAsync([.. Seeds, .. Enumerable.Range(1000, LongSeeds.Count(14))], "sockets");
-
     [Theory]
     [Trait("Category", "Long")]
     [InlineData(Layout.ByPath)]

@@ -103,14 +103,14 @@ public sealed class StartTests
     }
 
     [Fact]
-    public async Task A_host_that_has_turned_tls_on_gets_no_shorter_heartbeat_pause()
+    public async Task A_host_that_has_turned_tls_on_gets_no_shorter_connection_timeout()
     {
         await using var node = await Node.StartAsync((b, _) => b
             .AddHocon("akka.remote.dot-netty.tcp.enable-ssl = on", HoconAddMode.Prepend)
             .WithCircuitBreakers());
 
         var remote = node.Circuits.ActorSystem.Settings.Config.GetConfig("akka.remote");
-        Assert.False(remote.HasPath("transport-failure-detector.acceptable-heartbeat-pause"));
+        Assert.False(remote.HasPath("dot-netty.tcp.connection-timeout"));
         Assert.Equal("1s", remote.GetString("retry-gate-closed-for"));
     }
 

@@ -9,11 +9,14 @@ public sealed class Certificates : ICollectionFixture<Certificates>, IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("creto-tls-");
     private readonly Dictionary<string, string> _settings;
+    private readonly string _authority;
 
     public Certificates()
     {
         using var trusted = new Authority(_folder.FullName);
         using var other = new Authority(_folder.CreateSubdirectory("other").FullName);
+        _authority = Path.Combine(_folder.FullName, "trusted.pem");
+        File.WriteAllText(_authority, trusted.Pem);
         _settings = new()
         {
             ["valid"] = trusted.Issue("valid", "127.0.0.1"),
@@ -30,10 +33,12 @@ public sealed class Certificates : ICollectionFixture<Certificates>, IDisposable
     }
 
     /// <summary>Returns the settings that turn TLS on, with a certificate of the given kind.</summary>
-    public string Tls(string kind = "valid") => $"""
+    /// <remarks>Without the file of authorities, a node relies on those that the process trusts.</remarks>
+    public string Tls(string kind, bool namesAuthority) => $"""
 
         {Tcp.Set($"enable-ssl = on, ssl.suppress-validation = {(OperatingSystem.IsLinux() ? "off" : "on")}")}
         {_settings[kind]}
+        {(namesAuthority && OperatingSystem.IsLinux() ? Tcp.Set($"ssl.authority-file = \"{_authority}\"") : "")}
 
         """;
 

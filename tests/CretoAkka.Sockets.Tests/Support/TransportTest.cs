@@ -45,7 +45,8 @@ public abstract class TransportTest(Certificates certificates) : IAsyncLifetime
 
     public Task DisposeAsync() => AdvanceUntilAsync(Task.WhenAll(_cleanUps.Select(cleanUp => cleanUp())));
 
-    protected string Tls(string certificate = "valid") => certificates.Tls(certificate);
+    protected string Tls(string certificate = "valid", bool namesAuthority = true) =>
+        certificates.Tls(certificate, namesAuthority);
 
     protected string TlsIf(bool isOn) => isOn ? Tls() : "";
 

@@ -19,11 +19,15 @@ public sealed class CreateNodeTests
         }
         """, "group");
 
-    [Fact]
-    public async Task Nodes_that_share_one_file_reach_each_other_under_their_names()
+    [Theory]
+    [InlineData("")]
+    [InlineData(Support.RemoteNetworkTest.DotNetty)]
+    public async Task Nodes_that_share_one_file_reach_each_other_under_their_names(string transportOfB)
     {
         using var a = _group.CreateNode("a");
-        using var b = _group.CreateNode("b");
+        using var b = _group.WithText(transportOfB, "own").CreateNode("b");
+        Assert.Contains(
+            "SocketTransport", a.Settings.Config.GetString($"{Tcp}.transport-class"), StringComparison.Ordinal);
         b.ActorOf(Props.Create(() => new NameOfSender()), "replica");
 
         Assert.NotNull(PeerCircuits.Find(b));
@@ -33,6 +37,7 @@ public sealed class CreateNodeTests
     [Theory]
     [InlineData("")]
     [InlineData("include \"sockets\"")]
+    [InlineData(Support.RemoteNetworkTest.DotNetty)]
     public void A_taken_port_gives_one_message_with_the_address_and_the_cause(string transport)
     {
         var address = ActorPath.Parse(_group.ToSettings().Peers["a"].Address!).Address;

@@ -1,5 +1,9 @@
+using Akka.Actor;
+using Akka.Actor.Setup;
 using Akka.Configuration;
+using Akka.Remote.Transport.DotNetty;
 using CretoAkka.Configuration;
+using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Configuration;
 
@@ -8,9 +12,11 @@ public sealed class TlsDefaultsTests
     private const string Pause = "akka.remote.transport-failure-detector.acceptable-heartbeat-pause";
     private const string Connect = "akka.remote.dot-netty.tcp.connection-timeout";
     private const string Tls = "akka.remote.dot-netty.tcp.enable-ssl = on\n";
+    private const string Ssl = "akka.remote.dot-netty.tcp.ssl";
+    private const string DotNetty = $"{RemoteNetworkTest.DotNetty}\n";
 
     [Theory]
-    [InlineData("", 15, 7)]
+    [InlineData("", 120, 7)]
     [InlineData(Tls, 120, 15)]
     [InlineData("include \"tls\"", 120, 15)]
     [InlineData($"{Tls}{Pause} = 15s", 15, 15)]
@@ -25,8 +31,8 @@ public sealed class TlsDefaultsTests
     }
 
     [Theory]
-    [InlineData("", true)]
-    [InlineData("include \"sockets\"", false)]
+    [InlineData(DotNetty, true)]
+    [InlineData("", false)]
     public void A_file_of_authorities_stops_the_start_on_dotnetty(string transport, bool stops)
     {
         var hocon = $"{transport}\n{Tls}akka.remote.dot-netty.tcp.ssl.authority-file = ca.crt";
@@ -35,12 +41,39 @@ public sealed class TlsDefaultsTests
 
         var failure = Record.Exception(() => PeerCircuits.Get(kit.Sys));
 
-        Assert.Equal(stops ? true : null, failure?.Message.Contains("would ignore the file", StringComparison.Ordinal));
+        Assert.Equal(stops ? true : null, failure?.Message.Contains("on DotNetty admits", StringComparison.Ordinal));
     }
 
     [Theory]
-    [InlineData(Tls, 1)]
-    [InlineData($"{Tls}{Pause} = 120s\n{Connect} = 15s", 0)]
+    [InlineData("", null, false)]
+    [InlineData($"{Ssl}.suppress-validation = on", null, true)]
+    [InlineData($"{Ssl}.require-mutual-authentication = off", null, true)]
+    [InlineData("", false, false)]
+    [InlineData("", true, true)]
+    [Trait("Category", "Long")]
+    public void Mutual_tls_on_dotnetty_needs_a_validator(string hocon, bool? setupValidates, bool starts)
+    {
+        using var folder = new TemporaryFolder();
+        using var authority = new Authority(Path.GetDirectoryName(folder.Write("empty", ""))!);
+        using var certificate = authority.Create("node");
+        var config = CretoConfiguration.Reference.WithText($$"""
+            akka { loglevel = OFF, actor.provider = remote, remote.dot-netty.tcp { hostname = localhost, port = 0 } }
+            {{DotNetty}}{{Tls}}{{authority.Issue("node", "127.0.0.1")}}
+            {{hocon}}
+            """, "test").ToConfig();
+        var setups = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config));
+        if (setupValidates is { } validates)
+            setups = setups.And(
+                new DotNettySslSetup(certificate, false, true, validates ? (_, _, _, _, _) => true : null));
+        using var system = ActorSystem.Create("node", setups);
+
+        Assert.Equal(starts, Record.Exception(() => PeerCircuits.Get(system)) is not CretoConfigurationException);
+    }
+
+    [Theory]
+    [InlineData($"{DotNetty}{Tls}", 1)]
+    [InlineData($"{DotNetty}{Tls}{Connect} = 15s", 0)]
+    [InlineData(Tls, 0)]
     [InlineData($"{Tls}akka.remote.dot-netty.tcp.transport-class = \"Other.Transport, Other\"", 0)]
     [InlineData("", 0)]
     public void A_node_warns_at_its_start_if_tls_was_turned_on_above_the_defaults(string hocon, int warnings)
@@ -55,6 +88,6 @@ public sealed class TlsDefaultsTests
         Assert.Equal(warnings, log.Messages.Count);
         Assert.All(
             log.Messages,
-            line => Assert.Contains($"Set {Pause} = 120s and {Connect} = 15s", $"{line}", StringComparison.Ordinal));
+            line => Assert.Contains($"Set {Connect} = 15s", $"{line}", StringComparison.Ordinal));
     }
 }

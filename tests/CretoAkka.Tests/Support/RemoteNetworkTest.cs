@@ -12,6 +12,10 @@ namespace CretoAkka.Tests.Support;
 /// <summary>Nodes that are actor systems of their own, over real Akka.Remote on loopback.</summary>
 public abstract class RemoteNetworkTest : TestKit
 {
+    /// <summary>The setting that selects DotNetty.</summary>
+    public const string DotNetty =
+        "akka.remote.dot-netty.tcp.transport-class = \"Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote\"";
+
     private const string Remote = """
         akka.loglevel = ERROR
         akka.stdout-loglevel = OFF

@@ -36,7 +36,8 @@ internal sealed class AkkaKeys
     [
         $"{Tcp}.enable-pooling", $"{Tcp}.log-transport", $"{Tcp}.ssl.certificate.flags",
         $"{Tcp}.ssl.certificate.thumpbrint", $"{Tcp}.ssl.certificate.use-thumprint-over-file",
-        $"{Tcp}.ssl.authority-file", $"{Tcp}.ssl.certificate.key-path",
+        $"{Tcp}.ssl.authority-file", $"{Tcp}.ssl.certificate.key-path", $"{Tcp}.acknowledgement-timeout",
+        RemoteProtection.Switch,
     ];
 
     // Transports that only Akka for the JVM has. The warning suggests dot-netty instead.

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text;
 using Akka.Actor;
 using Akka.Event;
+using CretoAkka.Configuration;
 using CretoAkka.Payloads;
 using CretoAkka.Sessions;
 using CretoAkka.Wire;
@@ -43,9 +44,11 @@ internal sealed class InboundRules(ExtendedActorSystem system)
             return true;
         if (_logged.Count < MaxReasons && _logged.TryAdd(reason, true))
             Logging.GetLogger(system, typeof(RemoteFilter)).Warning(
-                "Refused a message from {Address}. Others like it are refused without a log entry: {Reason}",
+                "Refused a message from {Address}. Others like it are refused without a log entry: {Reason} "
+                + "Signing keys turn this filter on, unless you set {Key} = off",
                 Printable.Line($"{from}"),
-                Printable.Line(reason));
+                Printable.Line(reason),
+                RemoteProtection.Switch);
         return false;
     }
 

@@ -41,8 +41,9 @@ internal sealed class ReplicaWorker(WorkerSpec spec, TextReader input, TextWrite
         {
             Authenticator = spec.IsAdvised ? _keys.AuthenticatorOf(spec.Name, spec.Group.Remove(spec.Name)) : null,
         };
-        var system = ActorSystem.Create(
-            spec.Name, BootstrapSetup.Create().WithConfig(WorkerConfig.Of(spec)).And(circuitsSetup));
+        // The experiment reaches its workers by plain Tell, on this machine only.
+        var config = WorkerConfig.Of(spec).WithFallback("akka.remote.keys-protect-remoting = off");
+        var system = ActorSystem.Create(spec.Name, BootstrapSetup.Create().WithConfig(config).And(circuitsSetup));
         try
         {
             var circuits = PeerCircuits.Get(system);

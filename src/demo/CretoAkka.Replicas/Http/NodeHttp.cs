@@ -43,8 +43,9 @@ internal sealed class NodeHttp : IAsyncDisposable
     /// The dashboard's access settings, or null to follow the circuits' settings, including later changes.
     /// </param>
     /// <param name="panel">Additional dashboard controls, or null for none.</param>
+    /// <param name="isPagePublic">Whether other machines may read the dashboard.</param>
     public static async Task<NodeHttp> StartAsync(
-        ReplicaNode node, Socket socket, DashboardSettings? page, DashboardPanel? panel)
+        ReplicaNode node, Socket socket, DashboardSettings? page, DashboardPanel? panel, bool isPagePublic = false)
     {
         var endpoint = (IPEndPoint)socket.LocalEndPoint!;
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -61,13 +62,16 @@ internal sealed class NodeHttp : IAsyncDisposable
         KeyValueEndpoints.Map(app, node);
         RequestEndpoint.Map(app, node);
         ReplicaEndpoint.Map(app, node);
-        app.MapCircuitDashboard(CircuitsPath, options =>
+        var dashboard = app.MapCircuitDashboard(CircuitsPath, options =>
         {
             options.Circuits = () => node.System?.Circuits;
             options.Node = node.Name;
             options.Settings = page;
             options.Panel = panel;
+            options.HowToOpen = "For creto replica, set replica.http.public-page = on.";
         });
+        if (isPagePublic)
+            dashboard.AllowAnonymous();
         app.MapGet("/", Results.Redirect(CircuitsPath).ExecuteAsync);
         HealthEndpoints.Map(app, node);
         app.MapMetrics("/metrics", node.Spec.Registry);

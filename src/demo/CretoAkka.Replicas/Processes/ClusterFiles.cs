@@ -45,8 +45,6 @@ internal sealed class ClusterFiles(int replicas, int firstPort, int firstHttpPor
             $$"""
             # {{NameOf(index)}} of {{replicas}} replicas on one machine. replica.conf explains all keys.
 
-            include "sockets"
-
             creto {
               node = "{{NameOf(index)}}"
               dashboard.nodes = [{{string.Join(", ", Enumerable.Range(0, replicas).Select(UrlOf))}}]

@@ -33,6 +33,9 @@ internal sealed partial record ProcessSettings
     /// <summary>The address of the HTTP server.</summary>
     public required IPEndPoint Http { get; init; }
 
+    /// <summary>Whether other machines may read the live page and its API.</summary>
+    public bool IsPagePublic { get; init; }
+
     /// <summary>Whether Akka.Cluster is used as a sensor.</summary>
     public required bool UsesCluster { get; init; }
 
@@ -62,6 +65,7 @@ internal sealed partial record ProcessSettings
             ViewTimeout = section.Time("replica.view-timeout"),
             MaxInFlight = section.Count("replica.max-in-flight"),
             Http = Endpoint(section),
+            IsPagePublic = section.Switch("replica.http.public-page"),
             UsesCluster = section.Switch("replica.cluster"),
             RehearsesUpgrade = section.Switch("replica.rehearse-upgrade"),
         };

@@ -25,7 +25,7 @@ internal sealed class ReplicaProcess(FileInfo file, TextWriter output, TextWrite
             using var ports = HttpPorts.Take(settings.Http, 1);
             using var log = RunLog.Open(visible: true);
             await using var session = new ReplicaSession(configuration, settings, keys, output);
-            return await RunAsync(session, ports, configuration, cancellation);
+            return await RunAsync(session, ports, settings.IsPagePublic, configuration, cancellation);
         }
         catch (PortTakenException e)
         {
@@ -39,10 +39,11 @@ internal sealed class ReplicaProcess(FileInfo file, TextWriter output, TextWrite
     }
 
     private async Task<int> RunAsync(
-        ReplicaSession session, HttpPorts ports, CretoConfiguration configuration, CancellationToken cancellation)
+        ReplicaSession session, HttpPorts ports, bool isPagePublic, CretoConfiguration configuration,
+        CancellationToken cancellation)
     {
         string? whyEnded;
-        await using (var http = await NodeHttp.StartAsync(session.Node, ports[0], page: null, panel: null))
+        await using (var http = await NodeHttp.StartAsync(session.Node, ports[0], page: null, panel: null, isPagePublic))
         {
             foreach (var line in session.Banner(http.Url))
                 await output.WriteLineAsync(line);

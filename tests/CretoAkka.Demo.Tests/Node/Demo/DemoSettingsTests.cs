@@ -82,15 +82,6 @@ public sealed class DemoSettingsTests
             StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData(null, true)]
-    [InlineData("lan", true)]
-    [InlineData("tls", false)]
-    public void The_demo_uses_sockets_unless_tls_is_on(string? profile, bool usesSockets) => Assert.Equal(
-        usesSockets,
-        DemoConfiguration.Load(profile is null ? null : new FileInfo(profile)).ToConfig()
-            .HasPath("akka.remote.dot-netty.tcp.transport-class"));
-
     [Fact]
     public void The_view_timer_of_the_tour_outlasts_the_hang_and_the_quarantine_by_half()
     {

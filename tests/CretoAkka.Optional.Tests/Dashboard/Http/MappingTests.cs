@@ -113,7 +113,7 @@ public sealed class MappingTests
             if (isRead)
                 app.UseForwardedHeaders(new ForwardedHeadersOptions { ForwardedHeaders = ForwardedHeaders.All });
             app.UseRouting();
-            app.MapCircuitDashboard();
+            app.MapCircuitDashboard().AllowAnonymous();
         });
         host.Circuits.AddPeer("node-2");
         host.Http.DefaultRequestHeaders.Add("X-Forwarded-For", "127.0.0.1");

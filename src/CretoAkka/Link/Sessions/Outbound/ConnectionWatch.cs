@@ -21,7 +21,7 @@ internal sealed class ConnectionWatch(CircuitGate gate, IPeerTransport transport
     // How long to wait for a replacement connection before a lost connection counts as a failure.
     private static readonly TimeSpan ReplacementTime = TimeSpan.FromMilliseconds(100);
 
-    // Equal to the heartbeat pause that reference.conf sets for Akka.Remote's transport failure detector.
+    // Equal to the acknowledgement-timeout that reference.conf sets for the socket transport.
     private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(15);
 
     // The same object as transport if the application provides the connections, otherwise null. Only such connections
