@@ -23,7 +23,7 @@ internal sealed class Connection(
     private static readonly StreamPipeReaderOptions ReaderOptions = new(bufferSize: 64 << 10, leaveOpen: true);
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
-    private readonly SendBuffer _output = new(settings.Framing, settings.MaxUnsentBytes);
+    private readonly SendBuffer _output = new(settings.Framing);
     private readonly TaskCompletionSource _closing = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <inheritdoc/>

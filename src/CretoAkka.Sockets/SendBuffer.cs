@@ -3,9 +3,11 @@ using System.IO.Pipelines;
 namespace CretoAkka.Sockets;
 
 /// <summary>The frames that wait for one socket. Frames that wait together are sent together. Thread-safe.</summary>
-/// <param name="framing">The format of a frame.</param>
-/// <param name="capacity">The buffer is full at this many bytes. The last frame may exceed it.</param>
-internal sealed class SendBuffer(Framing framing, int capacity)
+/// <remarks>
+/// The buffer has no limit, like DotNetty's. Akka would keep a refused frame in its own unbounded buffer, and its
+/// retries can occupy a core.
+/// </remarks>
+internal sealed class SendBuffer(Framing framing)
 {
     // The pipe never pauses its writer, because Akka needs an answer at once. Segments keep their small default
     // size: a broadcast takes one for each peer, and the shared pool holds only a few dozen.
@@ -13,17 +15,15 @@ internal sealed class SendBuffer(Framing framing, int capacity)
 
     private readonly Lock _lock = new();
     private readonly Pipe _pipe = new(Options);
-    private long _unsent;
     private bool _isComplete;
 
-    /// <summary>Adds a frame. Returns false if the buffer is full or complete.</summary>
+    /// <summary>Adds a frame. Returns false if the buffer is complete.</summary>
     public bool TryAdd(ReadOnlySpan<byte> payload)
     {
         lock (_lock)
         {
-            if (_isComplete || Interlocked.Read(ref _unsent) >= capacity)
+            if (_isComplete)
                 return false;
-            Interlocked.Add(ref _unsent, Framing.HeaderLength + payload.Length);
             framing.Write(_pipe.Writer, payload);
             var flush = _pipe.Writer.FlushAsync();
             return flush.IsCompletedSuccessfully;
@@ -45,18 +45,16 @@ internal sealed class SendBuffer(Framing framing, int capacity)
     {
         try
         {
-            ReadResult result;
-            do
+            for (var isLast = false; !isLast;)
             {
-                result = await _pipe.Reader.ReadAsync().ConfigureAwait(false);
+                var result = await _pipe.Reader.ReadAsync().ConfigureAwait(false);
 
                 // One segment at a time, so that a slow peer frees memory as it reads.
                 var segment = result.Buffer.First;
+                isLast = result is { IsCompleted: true, Buffer.IsSingleSegment: true };
                 await stream.WriteAsync(segment).ConfigureAwait(false);
                 _pipe.Reader.AdvanceTo(result.Buffer.GetPosition(segment.Length));
-                Interlocked.Add(ref _unsent, -segment.Length);
             }
-            while (!result.IsCompleted || Interlocked.Read(ref _unsent) > 0);
         }
         finally
         {

@@ -10,10 +10,6 @@ internal sealed class TransportSettings
 
     private const int MinFrameSize = 32_000;
 
-    // After a refused write, Akka waits up to 50 ms and then serializes the message again. A small buffer would
-    // therefore limit throughput and waste processor time.
-    private const int MinUnsentBytes = 32 << 20;
-
     /// <summary>Reads the settings.</summary>
     /// <param name="root">The configuration of the actor system.</param>
     /// <param name="section">The transport's section.</param>
@@ -37,7 +33,6 @@ internal sealed class TransportSettings
         SharesPort = string.Equals(tcp.GetString("tcp-reuse-addr"), "on", StringComparison.OrdinalIgnoreCase);
         SendBufferSize = Size(tcp, "send-buffer-size");
         ReceiveBufferSize = Size(tcp, "receive-buffer-size");
-        MaxUnsentBytes = Math.Max(MinUnsentBytes, Size(tcp, "write-buffer-high-water-mark") ?? 0);
         ConnectionTimeout = tcp.GetTimeSpan("connection-timeout", TimeSpan.FromSeconds(15));
         AcknowledgementTimeout = tcp.GetTimeSpan("acknowledgement-timeout", TimeSpan.Zero);
         CloseTimeout = root.GetTimeSpan("akka.remote.flush-wait-on-shutdown", TimeSpan.FromSeconds(2));
@@ -83,9 +78,6 @@ internal sealed class TransportSettings
 
     /// <summary>The size of a socket's receive buffer, or null for the operating system's default.</summary>
     public int? ReceiveBufferSize { get; }
-
-    /// <summary>A connection refuses frames while this many bytes wait for its socket.</summary>
-    public int MaxUnsentBytes { get; }
 
     /// <summary>How long it may take to open a connection, including the TLS handshake.</summary>
     public TimeSpan ConnectionTimeout { get; }

@@ -10,27 +10,23 @@ public sealed class LimitTests(Certificates certificates) : TransportTest(certif
 {
     private const int MiB = 1 << 20;
 
-    [Theory]
-    [InlineData("0b", 32)]
-    [InlineData("64KiB", 32)]
-    [InlineData("48MiB", 48)]
-    public async Task A_full_send_buffer_refuses_frames_and_loses_none_that_it_has_taken(string mark, int mebibytes)
+    [Fact]
+    public async Task A_backlog_of_100_MB_is_taken_without_a_refusal_and_arrives_whole()
     {
         using var proxy = new Proxy();
-        var (near, far) = await ConnectAsync(proxy, $"write-buffer-high-water-mark = {mark}");
-        var frame = ConnectionEnd.Payload(100_000);
+        var (near, far) = await ConnectAsync(proxy, "write-buffer-high-water-mark = 64KiB");
+        var frames = Enumerable.Repeat(ConnectionEnd.Payload(100_000), 1_000).ToList();
         proxy.Stall();
 
-        var taken = Enumerable.Repeat(frame, 1_000).TakeWhile(near.Handle.Write).ToList();
+        near.Write(frames);
         proxy.Resume();
 
-        Assert.InRange(taken.Count * frame.Length, mebibytes * MiB, (mebibytes + 8) * MiB);
-        await far.ReceivesAsync(taken);
+        await far.ReceivesAsync(frames);
         await near.DeliversToAsync(far);
     }
 
     [Fact]
-    public async Task An_empty_send_buffer_takes_a_frame_that_is_larger_than_itself()
+    public async Task A_frame_may_be_as_large_as_the_settings_allow()
     {
         using var proxy = new Proxy();
         var (near, far) = await ConnectAsync(proxy, "maximum-frame-size = 33MiB");
