@@ -17,20 +17,18 @@ internal static class TwinProcess
     // The child has shorter deadlines of its own. This one applies if the whole process hangs.
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(10);
 
-    /// <summary>Runs in the child. The arguments are seeds, profiles for the circuits, and perhaps a layout.</summary>
+    /// <summary>Runs in the child. The arguments are seeds, and perhaps a layout.</summary>
     public static async Task<int> CompareAsync(string[] arguments)
     {
         var exitCode = 0;
-        var profiles = arguments.Intersect(CretoConfiguration.ProfileNames).ToList();
-        var defaults = profiles.Aggregate(CretoConfiguration.Reference, (below, name) => below.WithProfile(name));
         var layout = LayoutOf(arguments);
-        foreach (var seed in arguments.Except([.. profiles, $"{layout}"])
+        foreach (var seed in arguments.Except([$"{layout}"])
             .Select(argument => long.Parse(argument, CultureInfo.InvariantCulture)))
         {
             var program = ProgramGenerator.Draw(seed, layout);
             var comparison = new Comparison(
                 await new World(new PlainNetwork(layout)).RunAsync(program),
-                await new World(new CircuitNetwork(defaults, layout)).RunAsync(program));
+                await new World(new CircuitNetwork(CretoConfiguration.Reference, layout)).RunAsync(program));
             foreach (var problem in comparison.Problems)
             {
                 Console.WriteLine(problem);
