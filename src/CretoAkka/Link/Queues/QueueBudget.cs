@@ -8,9 +8,10 @@ namespace CretoAkka.Queues;
 /// </summary>
 /// <remarks>
 /// <para>
-/// When the total is exceeded, the peers that are cut off give way: they share what the closed peers leave. Closed
-/// peers drop messages only if they alone exceed the total. In both groups, only a queue with more than an equal share
-/// drops any. Messages of <c>SendAsync</c> are never dropped, and do not count toward the total.
+/// When the total is exceeded, the peers that are cut off give way: they share what the closed peers leave, but
+/// at least a quarter of the automatic total. Closed peers drop messages only if they alone exceed the total. In both
+/// groups, only a queue with more than an equal share drops any. Messages of <c>SendAsync</c> are never dropped, and do
+/// not count toward the total.
 /// </para>
 /// <para>
 /// A small message with traits or a sender of its own takes several times the usual overhead. So the queues are also
@@ -84,10 +85,12 @@ internal sealed class QueueBudget(FallbackSettings limits)
         }
         var cutOff = sum.Droppable - sum.Closed;
         var heavyCutOff = cutOff + ((sum.Messages - sum.ClosedMessages) * ExtraOverhead);
+        // Slow peers leave room for the restart of another, unless that would exceed a total that the user has set.
+        var closed = Math.Min(sum.Closed, limits.GivenTotalBytes ?? (limits.MaxTotalBytes / 4 * 3));
         var isAssured = cutOffFor < ShortPause
-            && !IsAboveShare(queue, cutOff, limits.AssuredBytes - sum.Closed, sum.CutOffQueues);
-        return IsAboveShare(queue, cutOff, limits.MaxTotalBytes - sum.Closed, sum.CutOffQueues)
-            || (!isAssured && IsAboveShare(heavyQueue, heavyCutOff, limits.HeapBytes - sum.Closed, sum.CutOffQueues));
+            && !IsAboveShare(queue, cutOff, limits.AssuredBytes - closed, sum.CutOffQueues);
+        return IsAboveShare(queue, cutOff, limits.MaxTotalBytes - closed, sum.CutOffQueues)
+            || (!isAssured && IsAboveShare(heavyQueue, heavyCutOff, limits.HeapBytes - closed, sum.CutOffQueues));
     }
 
     /// <summary>

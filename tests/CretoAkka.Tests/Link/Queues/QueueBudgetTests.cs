@@ -73,6 +73,24 @@ public sealed class QueueBudgetTests
         Assert.False(cutOff.IsExceeded(TimeSpan.FromMinutes(1)));
     }
 
+    [Theory]
+    [InlineData(false, 15, false)]
+    [InlineData(false, 17, true)]
+    [InlineData(true, 1, true)]
+    public void Slow_peers_leave_a_quarter_of_the_automatic_total_for_a_restart(
+        bool isTotalSet, long megabytes, bool isExceeded)
+    {
+        var small = Automatic with { MemoryBytes = 256 << 20 };
+        var budget = new QueueBudget(isTotalSet ? small with { MaxTotalBytes = 64 << 20 } : small);
+        var (slow, restarting) = (new QueueAccount(budget), new QueueAccount(budget));
+        restarting.Switch([]);
+
+        slow.Update(64 << 20, reserved: 0, 100);
+        restarting.Update(megabytes << 20, reserved: 0, 100);
+
+        Assert.Equal(isExceeded, restarting.IsExceeded(TimeSpan.FromSeconds(30)));
+    }
+
     private static void AssertFits(long messages, FallbackSettings limits, bool isCutOff, double seconds = 5)
     {
         var account = new QueueAccount(new(limits));
