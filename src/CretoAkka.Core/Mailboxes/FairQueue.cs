@@ -42,8 +42,9 @@ internal sealed class FairQueue<T>
 
     public int Count { get; private set; }
 
-    /// <summary>Returns how many messages of a peer wait.</summary>
-    public int CountOf(string peer) => _senders.GetValueOrDefault(peer)?.Waiting ?? 0;
+    /// <summary>Returns the counters of a mailbox that would hold only this peer's messages.</summary>
+    public (int Taken, int Waiting) CountOf(string peer) =>
+        _senders.TryGetValue(peer, out var sender) ? (sender.Taken, sender.Waiting) : default;
 
     /// <summary>Adds a local message.</summary>
     /// <param name="item">The message.</param>
@@ -52,9 +53,20 @@ internal sealed class FairQueue<T>
         Add(_local, new(item, Sender: null, ++_arrivals, default, passesNothing));
 
     /// <summary>Adds a message of a peer, or an event about that peer.</summary>
-    public void Enqueue(T item, string peer, bool isClient)
+    /// <param name="item">The message.</param>
+    /// <param name="peer">The peer's name.</param>
+    /// <param name="isClient">Whether the peer is a client.</param>
+    /// <param name="process">Identifies the peer's process under all its names. Zero if unknown.</param>
+    public void Enqueue(T item, string peer, bool isClient, long process = 0)
     {
         var sender = SenderOf(peer);
+        if (process != 0 && process != sender.Process)
+        {
+            // The application may have added a client under this name, while the client's messages still wait.
+            if (!isClient && WaitingClientOf(process) is { } client)
+                _senders[peer] = sender = client;
+            sender.Process = process;
+        }
         if (sender.Lane == _clients && !isClient)
             GiveOwnLane(sender);
         else if (sender.Waiting == 0 && (isClient || sender.Lane is null))
@@ -99,7 +111,8 @@ internal sealed class FairQueue<T>
     private T RemoveFirst(Lane lane)
     {
         var entry = lane.Entries.Dequeue();
-        entry.Sender?.Waiting -= 1;
+        if (entry.Sender is { } sender)
+            (sender.Taken, sender.Waiting) = ((sender.Taken + 1) & int.MaxValue, sender.Waiting - 1);
         if (lane.Entries.Count == 0)
             _busy.Remove(lane);
         if (lane.Entries is { Count: 0, Capacity: > MaxIdleCapacity })
@@ -119,6 +132,9 @@ internal sealed class FairQueue<T>
         }
         return _senders[peer] = new();
     }
+
+    private Sender? WaitingClientOf(long process) =>
+        _senders.Values.FirstOrDefault(other => other.Process == process && other.Lane == _clients && other.Waiting > 0);
 
     // A new member often begins as a client. If it stayed in that lane, a flood of clients would hold it up for good.
     private void GiveOwnLane(Sender sender)
@@ -173,6 +189,10 @@ internal sealed class FairQueue<T>
     private sealed class Sender
     {
         public Lane? Lane { get; set; }
+
+        public long Process { get; set; }
+
+        public int Taken { get; set; }
 
         public int Waiting { get; set; }
     }

@@ -3,7 +3,7 @@ namespace CretoAkka.Core.Mailboxes;
 /// <summary>Estimates which of one peer's messages are still in a mailbox. Not thread-safe.</summary>
 /// <remarks>
 /// A mailbox usually says only how many messages wait, and how many its actor has taken. The estimate therefore assumes
-/// an order. If the mailbox counts the peer's messages, that count is used instead.
+/// an order. If the mailbox counts the peer's messages, those counters are used instead.
 /// </remarks>
 /// <param name="isServedFirst">
 /// False assumes the order of arrival. True assumes that the peer's messages pass all others, which gives the least
@@ -31,21 +31,17 @@ internal sealed class MailboxShare(bool isServedFirst = false)
     public long Update(MailboxReading reading, (int Messages, long Bytes) added, TimeSpan now)
     {
         var first = Math.Max(_lastPosition, _left) + added.Messages; // The position if nothing else is ahead.
-        if (reading.OfPeer is { } own)
-            (_lastPosition, _left) = (first, Math.Max(_left, first - own));
-        else
-        {
-            _left += (reading.Taken - (_taken ?? reading.Taken)) & int.MaxValue;
-            _lastPosition = Math.Min(_left + reading.Waiting, isServedFirst ? first : long.MaxValue);
-        }
-        _taken = reading.Taken;
+        var (taken, waiting) = reading.OfPeer ?? (reading.Taken, reading.Waiting);
+        _left += (taken - (_taken ?? taken)) & int.MaxValue;
+        _lastPosition = Math.Min(_left + waiting, isServedFirst ? first : long.MaxValue);
+        _taken = taken;
         if (added.Messages > 0)
         {
             _batches.Enqueue((_lastPosition, added.Messages, added.Bytes, now));
             (Messages, Bytes) = (Messages + added.Messages, Bytes + added.Bytes);
         }
         var before = Bytes;
-        while (_batches.TryPeek(out var oldest) && (oldest.Position <= _left || reading.Waiting == 0))
+        while (_batches.TryPeek(out var oldest) && (oldest.Position <= _left || waiting == 0))
         {
             _batches.Dequeue();
             (Messages, Bytes) = (Messages - oldest.Messages, Bytes - oldest.Bytes);
@@ -59,5 +55,5 @@ internal sealed class MailboxShare(bool isServedFirst = false)
 /// The number of messages that the actor has dequeued. It wraps around to 0 after <see cref="int.MaxValue"/>.
 /// </param>
 /// <param name="Waiting">The number of messages in the mailbox.</param>
-/// <param name="OfPeer">How many of those are one peer's. Null unless the mailbox counts that.</param>
-internal readonly record struct MailboxReading(int Taken, int Waiting, int? OfPeer = null);
+/// <param name="OfPeer">The same counters for one peer's messages. Null unless the mailbox has them.</param>
+internal readonly record struct MailboxReading(int Taken, int Waiting, (int Taken, int Waiting)? OfPeer = null);

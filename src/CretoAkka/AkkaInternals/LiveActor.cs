@@ -25,9 +25,6 @@ internal sealed class LiveActor
     /// <summary>The queue of the actor's mailbox.</summary>
     public IMessageQueue Queue => _mailbox.MessageQueue;
 
-    /// <summary>Whether Akka replaces each message with a copy, to check that it can be serialized.</summary>
-    public bool GetsCopies => _cell.System.Settings.SerializeAllMessages;
-
     /// <summary>Returns whether an actor is known to have stopped.</summary>
     public static bool HasStopped(IActorRef actor) => actor is InternalActorRefBase { IsTerminated: true };
 

@@ -71,7 +71,7 @@ public sealed class FairQueueProperties
                     Add(new(act.Name, act.Cost));
             }
             Assert.Equal(_waiting.Count + _stashed.Count, _queue.Count);
-            Assert.Equal(_waiting.Count(message => message.Sender == "a"), _queue.CountOf("a"));
+            Assert.Equal(_waiting.Count(message => message.Sender == "a"), _queue.CountOf("a").Waiting);
         }
 
         private void Add(Message message)

@@ -45,8 +45,32 @@ public sealed class FairQueueTests
 
         _queue.Enqueue('y', "m", isClient: false);
 
-        Assert.Equal(2, _queue.CountOf("m"));
+        Assert.Equal(2, _queue.CountOf("m").Waiting);
         Assert.Equal("x1y111", Take());
+    }
+
+    [Theory]
+    [InlineData(7, "111111111x")]
+    [InlineData(8, "111111x111")]
+    public void A_client_that_is_added_under_another_name_keeps_its_order(long process, string order)
+    {
+        for (var i = 0; i < 9; i++)
+            _queue.Enqueue('1', "client", isClient: true, process: 7);
+        var first = Take(6);
+
+        _queue.Enqueue('x', "worker", isClient: false, process);
+
+        Assert.Equal(order, first + Take());
+    }
+
+    [Fact]
+    public void The_messages_that_have_left_are_counted_for_each_peer()
+    {
+        Add("aaabab");
+
+        Take(4);
+
+        Assert.Equal(((3, 1), (1, 1)), (_queue.CountOf("a"), _queue.CountOf("b")));
     }
 
     [Fact]
@@ -88,7 +112,7 @@ public sealed class FairQueueTests
         for (var i = 0; i < 1000; i++)
             _queue.Enqueue('1', $"client-{i}", isClient: true);
 
-        Assert.Equal((8, 1), (_queue.CountOf("a"), _queue.CountOf("client-0")));
+        Assert.Equal((8, 1), (_queue.CountOf("a").Waiting, _queue.CountOf("client-0").Waiting));
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]

@@ -185,9 +185,10 @@ public sealed class MailboxMonitorTests
     [InlineData(1, true)]
     public void A_mailbox_that_counts_the_messages_of_the_peer_is_believed(int ofPeer, bool isFull)
     {
-        _monitor.Update(new(Taken: 0, Waiting: 500, OfPeer: 1), (1, 1000), TimeSpan.Zero);
+        _monitor.Update(new(Taken: 0, Waiting: 500, OfPeer: (0, 1)), (1, 1000), TimeSpan.Zero);
 
-        _monitor.Update(new(Taken: ofPeer == 0 ? 1 : 600, Waiting: 499, ofPeer), default, TimeSpan.FromSeconds(1));
+        var reading = new MailboxReading(Taken: ofPeer == 0 ? 1 : 600, Waiting: 499, OfPeer: (1 - ofPeer, ofPeer));
+        _monitor.Update(reading, default, TimeSpan.FromSeconds(1));
 
         Assert.Equal(isFull ? Full : Normal, _monitor.State);
     }

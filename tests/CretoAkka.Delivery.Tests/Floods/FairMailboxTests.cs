@@ -93,6 +93,56 @@ public sealed class FairMailboxTests : BusyTarget
     }
 
     [Fact]
+    public void A_request_to_stop_from_the_scheduler_waits_for_the_backlog_before_it()
+    {
+        Flood();
+
+        T.System.Scheduler.ScheduleTellOnce(Ms(20), T.Replica, PoisonPill.Instance, ActorRefs.NoSender);
+        Pass(1);
+
+        Assert.Equal(1000, Numbers.Count());
+    }
+
+    [Fact]
+    public void A_client_keeps_its_order_when_the_application_adds_it_under_another_name()
+    {
+        Start(Fair);
+        Network.Start("c").Circuits.AddPeer("t", VirtualNode.AddressOf("t"));
+        Pass(1);
+        Send("c", 1500);
+        Pass(0.4);
+
+        T.Circuits.AddPeer("worker", VirtualNode.AddressOf("c"));
+        Pass(0.3);
+        Send("c", 100, first: 1500);
+        Pass(2);
+
+        Assert.Equal(Enumerable.Range(0, 1600), Numbers);
+    }
+
+    [Fact]
+    public void A_transfer_through_a_named_instance_goes_on_beside_small_requests()
+    {
+        const string Instance = "creto.instances.bulk { }";
+        Start(Fair, hocon: Instance);
+        var sender = Network.Start("a", hocon: Instance);
+        var bulk = PeerCircuits.Get(sender.System, "bulk");
+        PeerCircuits.Get(T.System, "bulk").AddPeer("a", VirtualNode.AddressOf("a"));
+        Array.ForEach([bulk, sender.Circuits], circuits => circuits.AddPeer("t", VirtualNode.AddressOf("t")));
+        var (last, chunks) = (Task.CompletedTask, 0);
+        Send("a", 30);
+
+        Pass(5, () =>
+        {
+            Send("a", Math.Max(0, 30 - ((ActorRefWithCell)T.Replica).Underlying.NumberOfMessages));
+            for (; last.IsCompletedSuccessfully && chunks < 100; chunks++)
+                last = bulk.SendAsync("t", new byte[256_000]).AsTask();
+        });
+
+        Assert.Equal(100, Handled.Count(handled => handled.Message is byte[]));
+    }
+
+    [Fact]
     public void The_question_of_an_orderly_stop_waits_for_the_backlog_before_it()
     {
         Flood();

@@ -75,6 +75,9 @@ internal sealed record NodeContext(
         Math.Max(Settings.Fallback.ArrivingBytes, (long)Codec.MaxMessageBytes + RouteEnvelope.Characters),
         Settings.Session.DeliveryTimeoutFor(Settings.Default));
 
+    /// <inheritdoc cref="HeapGuard"/>
+    public required HeapGuard Heap { get; init; }
+
     /// <summary>Keeps the memory of a backlog close to its counted bytes.</summary>
     public BacklogCompactor Compactor { get; } = new(Codec);
 

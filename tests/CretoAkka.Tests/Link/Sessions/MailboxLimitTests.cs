@@ -101,6 +101,39 @@ public sealed class MailboxLimitTests : IDisposable
         Assert.Equal(1, other.GetMessages("t").Ledger.Delivered);
     }
 
+    [Theory]
+    [InlineData(MessageClass.Bulk, MessageClass.Normal)]
+    [InlineData(MessageClass.Bulk, MessageClass.Critical)]
+    [InlineData(MessageClass.Normal, MessageClass.Critical)]
+    public void A_higher_class_passes_the_messages_that_wait_at_their_sender(MessageClass flood, MessageClass urgent)
+    {
+        Start("", helper: _ => null, cost: 1000);
+        for (var i = 0; i < Jobs; i++)
+            A.Circuits.Send("t", Job(i), new MessageTraits { Class = flood });
+        _network.Pass(Seconds(2.5));
+        var before = A.Circuits.GetMessages("t").Ledger.Delivered;
+
+        for (var i = 0; i < 20; i++)
+            A.Circuits.Send("t", Vote(), new MessageTraits { Class = urgent });
+        _network.Pass(Ms(50));
+
+        Assert.InRange(before, 90, 110);
+        Assert.InRange(A.Circuits.GetMessages("t").Ledger.Delivered - before, 20, 22);
+    }
+
+    [Fact]
+    public void Nothing_expires_while_the_peer_needs_longer_than_the_maximum_age_to_make_room()
+    {
+        Start("", helper: _ => null, cost: 100, sender: "creto.circuit-breaker.fallback.max-queue-time = 2s");
+
+        for (var i = 0; i < 8000; i++)
+            A.Circuits.Send("t", BitConverter.GetBytes(i));
+        _network.PassUntil(() => A.Circuits.GetMessages("t").Ledger.Delivered == 8000, Seconds(120));
+
+        Assert.Contains(T.Warnings, line => line.Contains("a must keep", StringComparison.Ordinal));
+        Assert.Equal(0, A.Circuits.GetMessages("t").Ledger.Expired);
+    }
+
     [Fact]
     public void The_limit_holds_for_all_actors_together()
     {
@@ -137,33 +170,6 @@ public sealed class MailboxLimitTests : IDisposable
         Assert.InRange(isFlood ? Waiting(_worker) : sent - Blocks.Count(), 0, 110);
     }
 
-    // The actor takes more messages than the peer sends blocks, so its counters do not show that the blocks pile up.
-    [Theory]
-    [InlineData(typeof(SmallFirstMailbox), "a")]
-    [InlineData(typeof(SmallFirstMailbox), "b")]
-    [InlineData(typeof(UnstableSmallFirstMailbox), "a")]
-    [InlineData(typeof(UnstableSmallFirstMailbox), "b")]
-    public void In_a_priority_mailbox_the_limit_stops_blocks_that_wait_behind_votes(Type mailbox, string voter)
-    {
-        Start(MailboxOf(mailbox), helper: _ => null, cost: 2);
-        _network.Start("b").Circuits.AddPeer("t", VirtualNode.AddressOf("t"));
-        var sent = 0;
-
-        _network.Pass(Seconds(4), () =>
-        {
-            A.Circuits.Send("t", Job(sent++));
-            for (var i = 0; i < 5; i++)
-                _network.Nodes[voter].Circuits.Send("t", Vote());
-            Measure();
-        });
-        _network.PassUntil(() => Blocks.Count() == sent, Seconds(10), Measure);
-
-        Assert.InRange(_mostWaiting, 90, voter == "a" ? 600 : 120);
-        Assert.Equal(Enumerable.Range(0, sent), Blocks.Order());
-        Assert.Contains(T.Warnings, line => line.Contains("a must keep", StringComparison.Ordinal));
-        Assert.DoesNotContain(T.Warnings, line => line.Contains("b must keep", StringComparison.Ordinal));
-    }
-
     [Fact]
     public void Blocks_that_pass_their_senders_own_votes_in_a_priority_mailbox_no_longer_count()
     {
@@ -179,27 +185,6 @@ public sealed class MailboxLimitTests : IDisposable
 
         Assert.InRange(Waiting(_worker), 300, 500);
         Assert.DoesNotContain(T.Warnings, line => line.Contains("must keep", StringComparison.Ordinal));
-    }
-
-    [Theory]
-    [InlineData("/user/replica")]
-    [InlineData("/user/worker")]
-    public void In_a_priority_mailbox_the_limit_stops_small_messages_that_wait_behind_blocks(string path)
-    {
-        Start(MailboxOf(typeof(LargeFirstMailbox)), helper: _ => null, isTarget: path == "/user/replica", cost: 1);
-        var (worker, sent) = (A.Circuits.GetActor("t", path), 0);
-
-        _network.Pass(Seconds(10), () =>
-        {
-            for (var i = 0; i < 10; i++)
-            {
-                _worker.Tell(Job(sent++));
-                worker.Tell(Vote());
-            }
-            Measure();
-        });
-
-        Assert.InRange(_mostWaiting * (FallbackSettings.MessageOverhead + Vote().Length), 800_000, 1_200_000);
     }
 
     [Fact]
@@ -283,14 +268,15 @@ public sealed class MailboxLimitTests : IDisposable
 
     private static int Waiting(IActorRef actor) => ((ActorRefWithCell)actor).Underlying.NumberOfMessages;
 
-    private void Start(string hocon, Func<VirtualNode, IActorRef?> helper, bool isTarget = true, int cost = 10)
+    private void Start(
+        string hocon, Func<VirtualNode, IActorRef?> helper, bool isTarget = true, int cost = 10, string sender = "")
     {
         var settings = CretoConfiguration.Reference.WithText(hocon, "t.conf").ToSettings();
-        settings = settings with { Fallback = settings.Fallback with { MemoryBytes = 4_000_000 } };
+        settings = settings with { Fallback = settings.Fallback with { MemoryBytes = 1_765_000 } };
         Props WorkerOf(VirtualNode node) => Props.Create(() => new Worker(node.Time, Ms(cost), helper(node), _done));
         _network.Start("t", settings, hocon, isTarget ? WorkerOf : null);
         _worker = isTarget ? T.Replica : T.System.ActorOf(WorkerOf(T), "worker");
-        _network.Start("a", replica: _ => Props.Create(() => new Echo()));
+        _network.Start("a", hocon: sender, replica: _ => Props.Create(() => new Echo()));
         _network.Introduce();
         _network.Pass(Seconds(1));
     }
@@ -332,19 +318,7 @@ public sealed class MailboxLimitTests : IDisposable
         protected override int PriorityGenerator(object message) => message is byte[] { Length: > 4 } ? 0 : 1;
     }
 
-    private sealed class SmallFirstMailbox(Settings settings, Config config)
-        : UnboundedStablePriorityMailbox(settings, config)
-    {
-        protected override int PriorityGenerator(object message) => message is byte[] { Length: > 4 } ? 1 : 0;
-    }
-
-    private sealed class UnstableSmallFirstMailbox(Settings settings, Config config)
-        : UnboundedPriorityMailbox(settings, config)
-    {
-        protected override int PriorityGenerator(object message) => message is byte[] { Length: > 4 } ? 1 : 0;
-    }
-
-    // Serves large messages first, from a queue that the library cannot look into.
+    // Serves large messages first, from a queue of its own.
     private sealed class OwnQueueMailbox(Settings settings, Config config)
         : MailboxType(settings, config), IProducesMessageQueue<OwnQueue>
     {

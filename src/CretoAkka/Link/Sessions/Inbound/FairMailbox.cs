@@ -41,7 +41,7 @@ internal sealed class FairMailbox(ITimeProvider clock) : IMessageQueue, IUnbound
     }
 
     /// <inheritdoc cref="FairQueue{T}.CountOf"/>
-    public int CountOf(PeerId peer)
+    public (int Taken, int Waiting) CountOf(PeerId peer)
     {
         lock (_lock)
             return _queue.CountOf(peer.Value);
@@ -56,7 +56,7 @@ internal sealed class FairMailbox(ITimeProvider clock) : IMessageQueue, IUnbound
             if (peer is null)
                 _queue.EnqueueLocal(envelope, PassesNothing(envelope.Message));
             else
-                _queue.Enqueue(envelope, peer, isClient);
+                _queue.Enqueue(envelope, peer, isClient, circuit?.Peer.Session.Incarnation ?? 0);
             _count = _queue.Count;
         }
     }
@@ -87,9 +87,10 @@ internal sealed class FairMailbox(ITimeProvider clock) : IMessageQueue, IUnbound
             deadletters.Enqueue(owner, envelope);
     }
 
-    // These stop the actor, or are the question of an orderly stop whether the actor has finished.
+    // These stop the actor, or are the question of an orderly stop whether the actor has finished. Akka's
+    // scheduler wraps what it tells.
     private static bool PassesNothing(object message) =>
-        message is PoisonPill or Kill or Identify { MessageId: IActorRef };
+        WrappedMessage.Unwrap(message) is PoisonPill or Kill or Identify { MessageId: IActorRef };
 
     /// <summary>Whose messages a thread tells. Disposing it makes it the current source again.</summary>
     internal readonly record struct Source(string? Peer, ICircuitView? Circuit) : IDisposable

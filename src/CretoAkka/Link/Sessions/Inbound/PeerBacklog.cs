@@ -1,91 +1,63 @@
-using System.Runtime.CompilerServices;
 using Akka.Actor;
 using CretoAkka.AkkaInternals;
 using CretoAkka.Core.Mailboxes;
 
 namespace CretoAkka.Sessions.Inbound;
 
-/// <summary>The bytes of one peer's messages that wait in the mailbox of one actor. Not thread-safe.</summary>
-internal abstract class PeerBacklog
+/// <summary>Estimates the bytes of one peer's messages that wait in the mailbox of one actor. Not thread-safe.</summary>
+/// <remarks>
+/// The counters of a mailbox that reorders show only the least that can be waiting. In such a mailbox, a message also
+/// counts until the garbage collector has taken it. A random sample stands for the small messages, so that no peer can
+/// evade the count.
+/// </remarks>
+internal sealed class PeerBacklog
 {
-    // With this many samples, the estimate for small messages at the limit is typically off by 3 %.
-    private const int UnitsInLimit = 1024;
+    private const int SamplesInAssuredBytes = 8;
 
-    /// <summary>The waiting bytes. They may include messages that have left, until <see cref="Recount"/>.</summary>
-    public abstract long Bytes { get; }
+    private readonly PeerId _peer;
+    private readonly IActorRef _actor;
+    private readonly bool _mayReorder;
+    private readonly MailboxShare _share;
+    private readonly long _bytesPerSample; // Zero if no samples are taken.
+    private readonly List<(WeakReference Message, int Bytes)> _samples = [];
+    private (int Messages, long Bytes) _added;
+    private long _smallest = long.MaxValue;
 
-    public static PeerBacklog Of(PeerId peer, IActorRef actor, NodeContext node)
+    public PeerBacklog(PeerId peer, IActorRef actor, HeapGuard heap)
     {
-        var live = LiveActor.Of(actor);
-        return live is { GetsCopies: false } && PriorityQueueReader.Of(live.Queue) is { } reader
-            ? new Counted(reader, node.Settings.Fallback.HeapBytes / UnitsInLimit, new((int)node.NextNonce()))
-            : new Estimated(peer, actor, live is { MayReorder: true });
+        _mayReorder = LiveActor.Of(actor) is { MayReorder: true };
+        (_peer, _actor, _share) = (peer, actor, new(isServedFirst: _mayReorder));
+        _bytesPerSample = _mayReorder && heap.IsMeasured ? heap.AssuredBytes / SamplesInAssuredBytes : 0;
     }
+
+    /// <summary>The waiting bytes at the last <see cref="Update"/>.</summary>
+    public long Bytes { get; private set; }
 
     /// <summary>Adds a message that the actor was told.</summary>
-    public abstract void Add(Envelope envelope, int bytes);
-
-    /// <summary>Reads the counters of the mailbox, which is cheap.</summary>
-    public abstract void Update(TimeSpan now);
-
-    /// <summary>Looks at each waiting message if the counters do not suffice, and returns their number.</summary>
-    public virtual int Recount() => 0;
-
-    // If the mailbox may reorder, only what must still be waiting counts, or a peer would pay for others' backlog.
-    private sealed class Estimated(PeerId peer, IActorRef actor, bool mayReorder) : PeerBacklog
+    public void Add(object message, int bytes)
     {
-        private readonly MailboxShare _share = new(isServedFirst: mayReorder);
-        private (int Messages, long Bytes) _added;
-
-        public override long Bytes => _share.Bytes;
-
-        public override void Add(Envelope envelope, int bytes) => _added = (_added.Messages + 1, _added.Bytes + bytes);
-
-        public override void Update(TimeSpan now)
-        {
-            _share.Update(LiveActor.Of(actor)?.ReadMailbox(peer) ?? default, _added, now);
-            _added = default;
-        }
+        _added = (_added.Messages + 1, _added.Bytes + bytes);
+        _smallest = Math.Min(_smallest, bytes);
+        if (_bytesPerSample > 0 && Random.Shared.NextInt64(_bytesPerSample) < bytes)
+            _samples.Add((new(message), bytes));
     }
 
-    // The counters of a priority mailbox do not show whose messages have left, so this class looks for the messages
-    // themselves. To save memory, it records only a sample of those that are smaller than a unit, on average one for
-    // each unit of bytes. The sample is random, so that no peer can evade it.
-    private sealed class Counted(PriorityQueueReader mailbox, long unit, Random random) : PeerBacklog
+    /// <summary>Reads the mailbox.</summary>
+    public void Update(TimeSpan now)
     {
-        private Dictionary<Fingerprint, int> _sizes = [];
-        private long _bytes;
-
-        public override long Bytes => _bytes;
-
-        public override void Add(Envelope envelope, int bytes)
-        {
-            if (random.NextDouble() * unit < bytes)
-                _sizes[Fingerprint.Of(envelope)] = bytes;
-            _bytes += bytes;
-        }
-
-        public override void Update(TimeSpan now) => _bytes = mailbox.Count == 0 ? 0 : _bytes;
-
-        public override int Recount()
-        {
-            var envelopes = mailbox.Envelopes();
-            var found = envelopes.Select(Fingerprint.Of).Where(_sizes.ContainsKey).CountBy(print => print).ToList();
-            _sizes = found.ToDictionary(print => print.Key, print => _sizes[print.Key]);
-            _bytes = found.Sum(print => BytesOf(_sizes[print.Key], times: print.Value));
-            return envelopes.Length;
-        }
-
-        // A recorded message also stands for those that were not, so divide by its chance of being recorded.
-        private long BytesOf(long size, int times) =>
-            (long)(times * size / (1 - Math.Pow(1 - Math.Min(1, (double)size / unit), times)));
+        var mailbox = LiveActor.Of(_actor)?.ReadMailbox(_peer) ?? default;
+        _share.Update(mailbox, _added, now);
+        _added = default;
+        Bytes = _mayReorder ? Math.Max(_share.Messages * _smallest, SampledBytes(mailbox.Waiting)) : _share.Bytes;
     }
 
-    // A reference would keep a handled message alive. The sender is needed because all peers may share one object, such
-    // as the empty string.
-    private readonly record struct Fingerprint(int Message, int Sender)
+    // An actor may keep the messages that it has handled, so no more of them count than its mailbox holds.
+    private long SampledBytes(int waiting)
     {
-        public static Fingerprint Of(Envelope envelope) =>
-            new(RuntimeHelpers.GetHashCode(envelope.Message), RuntimeHelpers.GetHashCode(envelope.Sender));
+        _samples.RemoveAll(sample => waiting == 0 || !sample.Message.IsAlive);
+        var (alive, largest) = (0L, 0L);
+        foreach (var (_, bytes) in _samples)
+            (alive, largest) = (alive + Math.Max(bytes, _bytesPerSample), Math.Max(largest, bytes));
+        return Math.Min(alive, waiting * largest);
     }
 }

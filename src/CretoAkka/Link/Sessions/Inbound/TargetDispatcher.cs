@@ -1,5 +1,6 @@
 using Akka.Actor;
 using CretoAkka.Circuits;
+using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Metrics;
 using CretoAkka.Payloads;
@@ -21,10 +22,21 @@ internal sealed class TargetDispatcher(
     private readonly InboundSenders _inbound = new(
         view, node.Codec, node.MessageLog, node.Peers.SiblingsOf,
         isProven: node.Authentication.Authenticator is not null);
+    private readonly MailboxLimit?[] _limits = new MailboxLimit?[MessageStats.Classes];
     private RefusingRef? _relayed;
 
-    /// <summary>Limits the peer's messages in the mailboxes of this node. Replies do not count.</summary>
-    public MailboxLimit Limit { get; } = new(view, node);
+    /// <summary>Whether the peer's messages of any class have reached their limit.</summary>
+    public bool IsAnyLimitReached => Array.Exists(_limits, static limit => limit is { IsReached: true });
+
+    /// <summary>Returns the limit for one class in the mailboxes of this node. Replies do not count.</summary>
+    public MailboxLimit LimitOf(MessageClass of) => _limits[of.Index] ??= new(view, node);
+
+    /// <inheritdoc cref="MailboxLimit.Recheck"/>
+    public void RecheckLimits()
+    {
+        foreach (var limit in _limits)
+            limit?.Recheck();
+    }
 
     /// <inheritdoc cref="TargetFinder.Find"/>
     public IActorRef? Find(string path)
@@ -51,12 +63,13 @@ internal sealed class TargetDispatcher(
     /// actor that sent the request.
     /// </summary>
     /// <param name="payload">The message.</param>
+    /// <param name="of">Its class.</param>
     /// <param name="target">The target actor, or null if it does not exist.</param>
     /// <param name="delivery">
     /// The delivery number that the target must confirm. If null, the target gets the message without a <c>Delivery</c>
     /// wrapper.
     /// </param>
-    public Dispatched Dispatch(in Payload payload, IActorRef? target, long? delivery)
+    public Dispatched Dispatch(in Payload payload, MessageClass of, IActorRef? target, long? delivery)
     {
         var (inner, sender, to) = _inbound.Open(payload);
         var (opened, path) = PathHeader.Read(inner);
@@ -72,13 +85,13 @@ internal sealed class TargetDispatcher(
             return Dispatched.Unreadable;
         }
         if (path is not null)
-            return TellOther(path, message, sender, payload.Bytes);
+            return TellOther(path, message, sender, of, payload.Bytes);
         if (target is null)
             return Dispatched.NoActor;
         message = AskFailures.Translate(message, target, view.Peer.Id);
         var told = delivery is { } number ? new CircuitProtocol.Delivery(view.Peer.Id, message, number) : message;
         Tell(target, told, sender);
-        Limit.Add(target, new(told, sender), payload.Bytes);
+        LimitOf(of).Add(target, told, payload.Bytes);
         return Dispatched.ToTarget;
     }
 
@@ -127,13 +140,13 @@ internal sealed class TargetDispatcher(
         return node.Codec.Read(relayed.Payload, out refusal) is { } message and not RelayedMessage ? message : null;
     }
 
-    private Dispatched TellOther(string path, object message, IActorRef sender, int bytes)
+    private Dispatched TellOther(string path, object message, IActorRef sender, MessageClass of, int bytes)
     {
         if (targets.Resolve(path) is not { } recipient)
             return Dispatched.NoActor;
         message = AskFailures.Translate(message, recipient, view.Peer.Id);
         Tell(recipient, message, sender);
-        Limit.Add(recipient, new(message, sender), bytes);
+        LimitOf(of).Add(recipient, message, bytes);
         return Dispatched.Elsewhere;
     }
 

@@ -1,0 +1,54 @@
+namespace CretoAkka.Sessions.Inbound;
+
+/// <summary>Decides whether the heap has room for a peer's backlog in the mailboxes. Thread-safe.</summary>
+/// <remarks>
+/// This is the dynamic threshold of a network switch: a backlog may be twice as large as the room that is left. The
+/// largest backlog therefore stops first, however many peers flood and however large their objects are in memory.
+/// </remarks>
+/// <param name="size">The memory that the process may use.</param>
+/// <param name="heap">The heap to measure. Null assumes that it holds nothing but the backlog.</param>
+internal sealed class HeapGuard(long size, IHeap? heap)
+{
+    private static readonly TimeSpan CollectionInterval = TimeSpan.FromSeconds(5);
+
+    // The collector needs the rest to work in.
+    private readonly long _usable = size / 100 * 85;
+    private long _nextCollection;
+
+    public bool IsMeasured => heap is not null;
+
+    /// <summary>A backlog of this size always has room, even if the application has filled the heap.</summary>
+    public long AssuredBytes { get; } = size / 256;
+
+    public bool HasRoomFor(long backlog, TimeSpan now)
+    {
+        if (backlog <= AssuredBytes)
+            return true;
+        var used = heap?.UsedBytes ?? backlog;
+        if (Math.Min(backlog, used) <= 2 * (_usable - used))
+            return true;
+        // Garbage counts as used, and a node that takes no messages may not allocate enough to start a collection.
+        var due = Volatile.Read(ref _nextCollection);
+        if (now.Ticks >= due
+            && Interlocked.CompareExchange(ref _nextCollection, (now + CollectionInterval).Ticks, due) == due)
+            heap?.StartCollection();
+        return false;
+    }
+}
+
+/// <summary>The memory in which a node's messages wait.</summary>
+internal interface IHeap
+{
+    /// <summary>The bytes of all objects, including those that have not been collected yet.</summary>
+    long UsedBytes { get; }
+
+    void StartCollection();
+}
+
+/// <summary>The managed heap of this process.</summary>
+internal sealed class ProcessHeap : IHeap
+{
+    public long UsedBytes => GC.GetTotalMemory(forceFullCollection: false);
+
+    public void StartCollection() => GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
+}

@@ -1,0 +1,58 @@
+using CretoAkka.Sessions.Inbound;
+
+namespace CretoAkka.Tests.Sessions;
+
+/// <summary>The heap has 25,600 bytes, of which 21,760 may be used, and 100 are assured to each backlog.</summary>
+[Trait("Decision", "D28")]
+public sealed class HeapGuardTests
+{
+    private readonly Heap _heap = new();
+
+    [Theory]
+    [InlineData(14_000, 14_000, true)]
+    [InlineData(15_000, 15_000, false)]
+    [InlineData(20_000, 3_520, true)]
+    [InlineData(20_000, 3_521, false)]
+    [InlineData(25_000, 100, true)]
+    [InlineData(25_000, 101, false)]
+    [InlineData(2_000, 1_000_000, true)] // The objects are smaller than their bytes on the wire.
+    public void A_backlog_may_be_twice_as_large_as_the_room_that_is_left(long used, long backlog, bool hasRoom)
+    {
+        _heap.UsedBytes = used;
+
+        Assert.Equal(hasRoom, new HeapGuard(25_600, _heap).HasRoomFor(backlog, TimeSpan.Zero));
+        Assert.Equal(hasRoom ? 0 : 1, _heap.Collections);
+    }
+
+    [Fact]
+    public void Garbage_is_collected_every_five_seconds_while_there_is_no_room()
+    {
+        var guard = new HeapGuard(25_600, _heap);
+        _heap.UsedBytes = 25_000;
+
+        for (var second = 0; second <= 10; second++)
+            guard.HasRoomFor(1000, Seconds(second));
+
+        Assert.Equal(3, _heap.Collections);
+    }
+
+    [Fact]
+    public void A_real_node_measures_its_heap_and_a_virtual_one_does_not()
+    {
+        using var network = new VirtualNetwork();
+
+        var setup = network.Start("a").System.Settings.Setup.Get<PeerCircuitsSetup>().Value;
+
+        Assert.Null(setup.Heap);
+        Assert.IsType<ProcessHeap>(new PeerCircuitsSetup().Heap);
+    }
+
+    private sealed class Heap : IHeap
+    {
+        public long UsedBytes { get; set; }
+
+        public int Collections { get; private set; }
+
+        public void StartCollection() => Collections++;
+    }
+}
