@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 
@@ -25,6 +26,22 @@ public sealed class SilentPeerTests(Certificates certificates) : TransportTest(c
         Assert.True(node.Log.Says("has acknowledged no packet"));
         toHung.Write([frames[0]]);
         await hung.GetStream().ReadExactlyAsync(new byte[201 * (bytes + Framing.HeaderLength)]);
+    }
+
+    [LinuxTheory]
+    [InlineData(2, 500)] // Linux retransmits after 200 ms at the earliest, and then doubles the pause.
+    public async Task The_silence_counts_from_the_last_acknowledgement(int retransmits, uint minSilence)
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        using var near = new TcpClient("127.0.0.1", ((IPEndPoint)listener.LocalEndpoint).Port);
+        using var far = await listener.AcceptSocketAsync();
+        DropAllPackets(far);
+
+        await near.Client.SendAsync(new byte[10]);
+
+        await Await.ThatAsync(() => TcpInfo.Of(near.Client).Retransmits >= retransmits, "the data is sent again");
+        Assert.InRange(TcpInfo.Of(near.Client).MillisecondsSinceAck, minSilence, 600_000u);
     }
 
     [Theory]

@@ -48,7 +48,8 @@ internal static class RemoteProtection
         else if (!config.GetBoolean(UntrustedMode) || Unfiltered(config).Any())
             throw Refusal(
                 "this node has signing keys, but other nodes could send messages in its name. Start it with CreateNode,"
-                + " or in a host call WithCircuitBreakers after AddSetup and AddHocon, or add these lines:\n"
+                + " or in a host call WithCircuitBreakers after AddSetup and AddHocon, and do not turn untrusted-mode"
+                + " off. Or add these lines:\n"
                 + string.Concat(Lines(config, "creto", needsUntrustedMode: true).Select(line => $"  {line}\n"))
                 + $"To accept the risk instead, set {Switch} = off");
     }

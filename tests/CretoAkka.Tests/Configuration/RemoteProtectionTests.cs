@@ -39,14 +39,16 @@ public sealed class RemoteProtectionTests
         Assert.Equal(can, atB.Messages.Contains("forged"));
     }
 
-    [Fact]
-    public async Task The_log_of_a_refused_message_names_the_setting()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_log_of_a_refused_message_names_the_setting(bool isHarmful)
     {
         using ActorSystem a = Start("a", "akka { loglevel = WARNING, loggers = [] }"), b = Start("b");
         var log = new RecordingRef(a);
         a.EventStream.Subscribe(log, typeof(Akka.Event.Warning));
 
-        b.ActorSelection($"{AddressOf(a)}/user/replica").Tell(Kill.Instance);
+        b.ActorSelection($"{AddressOf(a)}/user/replica").Tell(isHarmful ? Kill.Instance : 1);
 
         await Await.ThatAsync(
             () => log.Messages.Any(line => $"{line}".Contains(RemoteProtection.Switch, StringComparison.Ordinal)),

@@ -34,6 +34,7 @@ internal sealed class InboundRules(ExtendedActorSystem system)
     private readonly HashSet<string> _trusted =
         [.. system.Settings.Config.GetStringList("akka.remote.trusted-selection-paths", [])];
 
+    private readonly bool _isUntrusted = system.Settings.Config.GetBoolean("akka.remote.untrusted-mode");
     private readonly AdmittedSerializers _serializers = new(system);
     private readonly ConcurrentDictionary<string, bool> _logged = new(StringComparer.Ordinal);
 
@@ -94,8 +95,10 @@ internal sealed class InboundRules(ExtendedActorSystem system)
         return path.StartsWith("/temp/", StringComparison.Ordinal) || _trusted.Contains(path)
             || (payload.Serializer == Cluster && path.StartsWith("/system/cluster/", StringComparison.Ordinal))
             ? null
-            : $"akka.remote.trusted-selection-paths does not contain {path}.";
+            : NotTrusted(path);
     }
+
+    private static string NotTrusted(string path) => $"akka.remote.trusted-selection-paths does not contain {path}.";
 
     private static string PathOf(string recipient)
     {
@@ -109,13 +112,27 @@ internal sealed class InboundRules(ExtendedActorSystem system)
         }
     }
 
-    // SelectionEnvelope: 1 payload. Akka checks the destination in untrusted mode.
+    // SelectionEnvelope: 1 payload. Untrusted mode checks the path too, but does not log what it drops.
     private string? WhySelectionRefused(ReadOnlySpan<byte> selection)
     {
         Span<Range> fields = stackalloc Range[2];
-        return TryFind(selection, fields) && TryReadPayload(selection[fields[1]], out var payload)
-            ? FlawOf(payload)
-            : "it is not a selection of actors.";
+        if (!TryFind(selection, fields) || !TryReadPayload(selection[fields[1]], out var payload))
+            return "it is not a selection of actors.";
+        var path = SelectedPath(selection);
+        return FlawOf(payload) ?? (_isUntrusted && !_trusted.Contains(path) ? NotTrusted(path) : null);
+    }
+
+    // SelectionEnvelope: 2 steps. Selection: 2 name or pattern, which the step to a parent lacks.
+    private static string SelectedPath(ReadOnlySpan<byte> selection)
+    {
+        Span<Range> fields = stackalloc Range[3];
+        var steps = new List<string>();
+        for (var at = 0; ProtobufFields.TryRead(selection, ref at, out var tag, out var step);)
+        {
+            if (tag >> 3 == 2 && TryFind(selection[step], fields))
+                steps.Add(IsAbsent(fields[2]) ? ".." : Encoding.UTF8.GetString(selection[step][fields[2]]));
+        }
+        return "/" + string.Join('/', steps);
     }
 
     // Hyperion is always refused: it instantiates any type that the bytes name, regardless of the serialization

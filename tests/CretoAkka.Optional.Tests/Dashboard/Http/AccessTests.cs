@@ -11,6 +11,7 @@ public sealed class AccessTests
 
     [Theory]
     [InlineData("From", Far)]
+    [InlineData("From", "192.0.2.7")]
     [InlineData("Host", "other.example")]
     [InlineData("X-Forwarded-For", "127.0.0.1")]
     [InlineData("X-Original-For", "127.0.0.1")]
@@ -64,18 +65,30 @@ public sealed class AccessTests
         Assert.Equal(expected, (await GetAsync(host, "/api/circuits", "From", Far)).StatusCode);
     }
 
-    private static Task<DashboardHost> StartAsync(string hocon = "", bool isAnonymous = false) =>
+    [Fact]
+    public async Task A_page_with_authorization_leaves_the_decision_to_the_application()
+    {
+        await using var host = await StartAsync(needsAuthorization: true);
+
+        Assert.Equal(HttpStatusCode.OK, (await GetAsync(host, "/api/circuits", "From", Far)).StatusCode);
+    }
+
+    private static Task<DashboardHost> StartAsync(
+        string hocon = "", bool isAnonymous = false, bool needsAuthorization = false) =>
         DashboardHost.StartAsync(hocon, map: app =>
         {
             app.Use((context, next) =>
             {
                 if (context.Request.Headers.From is [{ } from])
                     context.Connection.RemoteIpAddress = IPAddress.Parse(from);
+                context.Items["__AuthorizationMiddlewareWithEndpointInvoked"] = true; // It has let the request in.
                 return next(context);
             });
             var page = app.MapCircuitDashboard();
             if (isAnonymous)
                 page.AllowAnonymous();
+            if (needsAuthorization)
+                page.RequireAuthorization();
         });
 
     private static async Task<HttpResponseMessage> GetAsync(DashboardHost host, string path, string name, string value)
