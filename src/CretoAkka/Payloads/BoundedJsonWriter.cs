@@ -38,8 +38,8 @@ internal sealed class BoundedJsonWriter : IBufferWriter<byte>
         finally
         {
             writer._json.Reset();
+            writer.Replace([]);
             writer._written = 0;
-            writer.MoveTo([]);
             _idle = writer;
         }
     }
@@ -53,13 +53,17 @@ internal sealed class BoundedJsonWriter : IBufferWriter<byte>
         if (_written + (long)Math.Max(0, sizeHint - MinBuffer) / MaxBytesPerCharacter > _maxBytes)
             throw new InternalBufferOverflowException();
         if (_buffer.Length - _written <= sizeHint)
-            MoveTo(ArrayPool<byte>.Shared.Rent(Math.Max(MinBuffer, checked(_written + sizeHint + 1))));
+        {
+            var larger = ArrayPool<byte>.Shared.Rent(Math.Max(MinBuffer, checked(_written + sizeHint + 1)));
+            _buffer.AsSpan(0, _written).CopyTo(larger);
+            Replace(larger);
+        }
         return _buffer.AsMemory(_written);
     }
 
-    private void MoveTo(byte[] buffer)
+    private void Replace(byte[] buffer)
     {
-        _buffer.AsSpan(0, _written).CopyTo(buffer);
+        _buffer.AsSpan(0, _written).Clear();
         ArrayPool<byte>.Shared.Return(_buffer);
         _buffer = buffer;
     }

@@ -58,10 +58,22 @@ internal record Outgoing(int Serializer, string Manifest, ReadOnlyMemory<byte> D
     /// <summary>Returns the original object, or a copy of it. Returns null if the copy cannot be read.</summary>
     public object? Restore() => _message switch
     {
-        PayloadCodec codec => codec.Read(new(0, Serializer, Manifest, Data)),
-        WeakMessage weak => weak.Original.Target ?? weak.Codec.Read(new(0, Serializer, Manifest, Data)),
+        PayloadCodec codec => ReadBy(codec),
+        WeakMessage weak => weak.Original.Target ?? ReadBy(weak.Codec),
         _ => _message,
     };
+
+    private object? ReadBy(PayloadCodec codec)
+    {
+        try
+        {
+            return codec.Read(new(0, Serializer, Manifest, Data));
+        }
+        catch (OutOfMemoryException)
+        {
+            return null; // The bytes can still be sent, so the circuit must go on.
+        }
+    }
 
     private sealed record WeakMessage(WeakReference Original, PayloadCodec Codec);
 }

@@ -31,10 +31,10 @@ internal sealed class PayloadReader(ExtendedActorSystem system, MessageFormats f
                 return message;
             refusal ??= "it controls actors, or is empty";
         }
-        catch (Exception e)
+        catch (Exception e) when (e is not OutOfMemoryException)
         {
             // The data comes from the network: a newer node may use an unknown manifest, or the bytes may be invalid.
-            // Neither may cause an exception here. Nor may a lack of memory, or nobody would learn of the loss.
+            // Neither may cause an exception here.
             refusal = e.Message;
         }
         return null;

@@ -42,5 +42,27 @@ public sealed class OversizedMessageTests : CodecTest
     public void Bytes_just_below_the_limit_arrive() =>
         Assert.Equal(74_800, Pass(new Snapshot(new byte[74_800], "", [])).Bytes.Length);
 
+    [Fact]
+    public void A_getter_may_write_another_message()
+    {
+        Sending.OnGet.Value = () => Pass(new Snapshot([], "inner", []));
+
+        Assert.Equal("outer", Pass(new Sending("outer")).Text);
+    }
+
+    private sealed record Sending(string Text)
+    {
+        public static readonly AsyncLocal<Action?> OnGet = new();
+
+        public string Text
+        {
+            get
+            {
+                OnGet.Value?.Invoke();
+                return field;
+            }
+        } = Text;
+    }
+
     private sealed record Snapshot(byte[] Bytes, string Text, int[] Numbers);
 }

@@ -11,7 +11,7 @@ public sealed class AccessTests
 
     [Theory]
     [InlineData("From", Far)]
-    [InlineData("From", "192.0.2.7")]
+    [InlineData("From", "0.0.0.0")] // An IPv4 address that is no loopback address.
     [InlineData("Host", "other.example")]
     [InlineData("X-Forwarded-For", "127.0.0.1")]
     [InlineData("X-Original-For", "127.0.0.1")]

@@ -127,11 +127,27 @@ public sealed class MailboxLimitTests : IDisposable
         Start("", helper: _ => null, cost: 100, sender: "creto.circuit-breaker.fallback.max-queue-time = 2s");
 
         for (var i = 0; i < 8000; i++)
-            A.Circuits.Send("t", BitConverter.GetBytes(i));
-        _network.PassUntil(() => A.Circuits.GetMessages("t").Ledger.Delivered == 8000, Seconds(120));
+            A.Circuits.Send("t", BitConverter.GetBytes(i), new MessageTraits { Class = MessageClass.Critical });
+        A.Circuits.Send("t", Vote());
+        _network.PassUntil(() => A.Circuits.GetMessages("t").Ledger.Delivered == 8001, Seconds(120));
 
         Assert.Contains(T.Warnings, line => line.Contains("a must keep", StringComparison.Ordinal));
         Assert.Equal(0, A.Circuits.GetMessages("t").Ledger.Expired);
+    }
+
+    [Fact]
+    public void Messages_for_a_target_that_is_missing_still_expire()
+    {
+        _network.Start("t", hocon: "creto.session.delivery-timeout = 1m", replica: _ => Props.Create(() => new Echo()));
+        _network.Start("a", hocon: "creto.circuit-breaker.fallback.max-queue-time = 5s");
+        _network.Introduce();
+        T.System.Stop(T.Replica);
+        _network.Pass(Seconds(1));
+
+        A.Circuits.Send("t", Vote());
+        _network.Pass(Seconds(8));
+
+        Assert.Equal(1, A.Circuits.GetMessages("t").Ledger.Expired);
     }
 
     [Fact]

@@ -58,40 +58,48 @@ internal sealed class TargetDispatcher(
     public bool IsReplyToActor(in Payload payload) =>
         view.Peer.Channel.ReplyTargets?.IsActor(_inbound.Open(payload).To) == true;
 
+    /// <summary>Deserializes a message. One that this node cannot read is counted and logged.</summary>
+    public ReadMessage Read(in Payload payload)
+    {
+        var (inner, sender, to) = _inbound.Open(payload);
+        var (opened, path) = PathHeader.Read(inner);
+        var message = Read(opened, ref sender);
+        if (message is RefusedReply && to == 0)
+        {
+            ReportUnreadable(opened.Manifest, "it answers no Ask");
+            message = null;
+        }
+        return new(message, sender, to, path, payload.Bytes);
+    }
+
     /// <summary>
-    /// Deserializes a message and delivers it to the target, or to the actor whose path it names. A reply goes to the
-    /// actor that sent the request.
+    /// Delivers a message to the target, or to the actor whose path it names. A reply goes to the actor that sent the
+    /// request.
     /// </summary>
-    /// <param name="payload">The message.</param>
+    /// <param name="read">The message.</param>
     /// <param name="of">Its class.</param>
     /// <param name="target">The target actor, or null if it does not exist.</param>
     /// <param name="delivery">
     /// The delivery number that the target must confirm. If null, the target gets the message without a <c>Delivery</c>
     /// wrapper.
     /// </param>
-    public Dispatched Dispatch(in Payload payload, MessageClass of, IActorRef? target, long? delivery)
+    public Dispatched Dispatch(in ReadMessage read, MessageClass of, IActorRef? target, long? delivery)
     {
-        var (inner, sender, to) = _inbound.Open(payload);
-        var (opened, path) = PathHeader.Read(inner);
-        if (Read(opened, ref sender) is not { } message)
+        var (message, sender, to, path, bytes) = read;
+        if (message is null)
             return Dispatched.Unreadable;
         if (message == Done)
             return Dispatched.Elsewhere;
         if (to != 0)
             return Reply(message, sender, to);
-        if (message is RefusedReply)
-        {
-            ReportUnreadable(opened.Manifest, "it answers no Ask");
-            return Dispatched.Unreadable;
-        }
         if (path is not null)
-            return TellOther(path, message, sender, of, payload.Bytes);
+            return TellOther(path, message, sender, of, bytes);
         if (target is null)
             return Dispatched.NoActor;
         message = AskFailures.Translate(message, target, view.Peer.Id);
         var told = delivery is { } number ? new CircuitProtocol.Delivery(view.Peer.Id, message, number) : message;
         Tell(target, told, sender);
-        LimitOf(of).Add(target, told, payload.Bytes);
+        LimitOf(of).Add(target, told, bytes);
         return Dispatched.ToTarget;
     }
 
@@ -135,9 +143,8 @@ internal sealed class TargetDispatcher(
             view.Peer.Actor.Tell(new ChannelProtocol.RelayRequested(relayed), ActorRefs.NoSender);
             return Done;
         }
-        if (!_seenRelays.IsNew(relayed))
-            return Done;
-        return node.Codec.Read(relayed.Payload, out refusal) is { } message and not RelayedMessage ? message : null;
+        var message = node.Codec.Read(relayed.Payload, out refusal); // First, because a lack of memory means a retry.
+        return !_seenRelays.IsNew(relayed) ? Done : message is RelayedMessage ? null : message;
     }
 
     private Dispatched TellOther(string path, object message, IActorRef sender, MessageClass of, int bytes)
@@ -181,6 +188,14 @@ internal sealed class TargetDispatcher(
             .Select(other => other.Channel.ReplyTargets?.ResolveRecipient(token))
             .FirstOrDefault(recipient => recipient is not null);
 }
+
+/// <summary>A deserialized message from a peer.</summary>
+/// <param name="Message">The message. Null if this node cannot read it, or if the peer may not send it.</param>
+/// <param name="Sender">The reference that answers go to.</param>
+/// <param name="To">The token of the recipient if the message is a reply, and otherwise zero.</param>
+/// <param name="Path">The path of the recipient, unless that is the target.</param>
+/// <param name="Bytes">The size of the message on the wire.</param>
+internal readonly record struct ReadMessage(object? Message, IActorRef Sender, ulong To, string? Path, int Bytes);
 
 /// <summary>The result of dispatching a message from a peer.</summary>
 internal enum Dispatched
