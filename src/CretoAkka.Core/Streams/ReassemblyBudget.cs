@@ -102,7 +102,7 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
     /// <param name="message">The unfinished message.</param>
     /// <param name="chunk">The chunk's data. It must not be longer than the missing part of the message.</param>
     /// <param name="now">The current monotonic time.</param>
-    /// <param name="whole">The message if this chunk completes it; otherwise null.</param>
+    /// <param name="whole">The message if this chunk completes it; otherwise null. It stays reserved.</param>
     /// <returns>
     /// False if the message was discarded, for example because its reserved memory went to a waiting message.
     /// </returns>
@@ -128,10 +128,7 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
                 message.GrewAt = now;
         }
         message.Length = length;
-        if (length < message.Total)
-            return true;
-        whole = buffer;
-        Release(message);
+        whole = length < message.Total ? null : buffer;
         return true;
     }
 

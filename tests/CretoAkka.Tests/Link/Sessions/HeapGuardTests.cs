@@ -36,6 +36,22 @@ public sealed class HeapGuardTests
         Assert.Equal(3, _heap.Collections);
     }
 
+    [Theory]
+    [InlineData(19_000, 29, false)]
+    [InlineData(18_999, 1, true)]
+    [InlineData(20_000, 30, true)]
+    public void After_a_lack_of_memory_a_large_message_waits_for_a_smaller_heap_or_for_30_seconds(
+        long used, int second, bool mayRead)
+    {
+        var guard = new HeapGuard(25_600, _heap);
+        _heap.UsedBytes = 20_000;
+        guard.OnOutOfMemory(1000, TimeSpan.Zero);
+
+        _heap.UsedBytes = used;
+
+        Assert.Equal(mayRead, guard.TryEnter(Seconds(second)));
+    }
+
     [Fact]
     public void A_real_node_measures_its_heap_and_a_virtual_one_does_not()
     {
@@ -52,6 +68,8 @@ public sealed class HeapGuardTests
         public long UsedBytes { get; set; }
 
         public int Collections { get; private set; }
+
+        public long MeasureLiveBytes() => UsedBytes;
 
         public void StartCollection() => Collections++;
     }

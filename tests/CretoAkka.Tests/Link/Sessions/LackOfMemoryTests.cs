@@ -37,6 +37,7 @@ public sealed class LackOfMemoryTests
         Assert.Equal(Enumerable.Range(0, 6), numbers);
         Assert.Equal(0, a.Circuits.GetStats("t").Trips);
         Assert.Contains(a.Warnings, line => line.Contains("has no room", StringComparison.Ordinal));
+        Assert.Single(t.Warnings, line => line.Contains("no memory for it", StringComparison.Ordinal));
         Assert.Empty(t.Errors);
     }
 

@@ -11,9 +11,16 @@ internal sealed class HeapGuard(long size, IHeap? heap)
 {
     private static readonly TimeSpan CollectionInterval = TimeSpan.FromSeconds(5);
 
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(30);
+
+    private readonly Lock _reading = new();
+
     // The collector needs the rest to work in.
     private readonly long _usable = size / 100 * 85;
     private long _nextCollection;
+
+    // After a lack of memory, a large message needs a heap below this size until that time.
+    private (long UsedBytes, TimeSpan Until) _shortage;
 
     public bool IsMeasured => heap is not null;
 
@@ -27,12 +34,38 @@ internal sealed class HeapGuard(long size, IHeap? heap)
         var used = heap?.UsedBytes ?? backlog;
         if (Math.Min(backlog, used) <= 2 * (_usable - used))
             return true;
-        // Garbage counts as used, and a node that takes no messages may not allocate enough to start a collection.
+        CollectIfDue(now);
+        return false;
+    }
+
+    /// <summary>Waits for the turn to read a large message. If the result is true, call <see cref="Exit"/>.</summary>
+    /// <returns>False if the read would probably fail as the last one did.</returns>
+    public bool TryEnter(TimeSpan now)
+    {
+        _reading.Enter();
+        if (now >= _shortage.Until || heap is null || heap.UsedBytes < _shortage.UsedBytes)
+            return true;
+        _reading.Exit();
+        CollectIfDue(now);
+        return false;
+    }
+
+    public void Exit() => _reading.Exit();
+
+    /// <summary>Records that a message could not be read. Each such failure can hit other threads too.</summary>
+    public void OnOutOfMemory(int bytes, TimeSpan now)
+    {
+        lock (_reading)
+            _shortage = ((heap?.MeasureLiveBytes() ?? 0) - bytes, now + RetryInterval);
+    }
+
+    // Garbage counts as used, and a node that takes no messages may not allocate enough to start a collection.
+    private void CollectIfDue(TimeSpan now)
+    {
         var due = Volatile.Read(ref _nextCollection);
         if (now.Ticks >= due
             && Interlocked.CompareExchange(ref _nextCollection, (now + CollectionInterval).Ticks, due) == due)
             heap?.StartCollection();
-        return false;
     }
 }
 
@@ -42,6 +75,9 @@ internal interface IHeap
     /// <summary>The bytes of all objects, including those that have not been collected yet.</summary>
     long UsedBytes { get; }
 
+    /// <summary>Waits for a collection, and returns the bytes that are left.</summary>
+    long MeasureLiveBytes();
+
     void StartCollection();
 }
 
@@ -49,6 +85,8 @@ internal interface IHeap
 internal sealed class ProcessHeap : IHeap
 {
     public long UsedBytes => GC.GetTotalMemory(forceFullCollection: false);
+
+    public long MeasureLiveBytes() => GC.GetTotalMemory(forceFullCollection: true);
 
     public void StartCollection() => GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
 }

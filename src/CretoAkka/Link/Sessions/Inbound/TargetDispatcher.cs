@@ -59,17 +59,32 @@ internal sealed class TargetDispatcher(
         view.Peer.Channel.ReplyTargets?.IsActor(_inbound.Open(payload).To) == true;
 
     /// <summary>Deserializes a message. One that this node cannot read is counted and logged.</summary>
-    public ReadMessage Read(in Payload payload)
+    /// <returns>False if the heap has no room for the message now.</returns>
+    public bool TryRead(in Payload payload, out ReadMessage read)
     {
-        var (inner, sender, to) = _inbound.Open(payload);
-        var (opened, path) = PathHeader.Read(inner);
-        var message = Read(opened, ref sender);
-        if (message is RefusedReply && to == 0)
+        read = default;
+        // Only the attempt shows how much memory an object needs, so large messages try it one at a time.
+        var isLarge = payload.Bytes > node.Heap.AssuredBytes;
+        if (isLarge && !node.Heap.TryEnter(view.Now))
+            return false;
+        try
         {
-            ReportUnreadable(opened.Manifest, "it answers no Ask");
-            message = null;
+            read = Read(payload);
+            return true;
         }
-        return new(message, sender, to, path, payload.Bytes);
+        catch (OutOfMemoryException)
+        {
+            node.Heap.OnOutOfMemory(payload.Bytes, view.Now);
+            node.MessageLog.NotRead(
+                view.Peer.Id, payload.Manifest,
+                "this node has no memory for it now, so it waits at its sender. If that lasts, send smaller messages");
+            return false;
+        }
+        finally
+        {
+            if (isLarge)
+                node.Heap.Exit();
+        }
     }
 
     /// <summary>
@@ -115,6 +130,19 @@ internal sealed class TargetDispatcher(
 
     /// <summary>Logs deliveries that the target did not confirm in time.</summary>
     public void ReportUnconfirmed(int count) => node.MessageLog.Unconfirmed(view.Peer.Id, count);
+
+    private ReadMessage Read(in Payload payload)
+    {
+        var (inner, sender, to) = _inbound.Open(payload);
+        var (opened, path) = PathHeader.Read(inner);
+        var message = Read(opened, ref sender);
+        if (message is RefusedReply && to == 0)
+        {
+            ReportUnreadable(opened.Manifest, "it answers no Ask");
+            message = null;
+        }
+        return new(message, sender, to, path, payload.Bytes);
+    }
 
     // Returns null if this node cannot read the message, or if the peer may not send it. A relayed message gets a
     // sender that identifies no peer, so that the application does not attribute the message to the relaying peer.
