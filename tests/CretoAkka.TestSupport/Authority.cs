@@ -36,6 +36,9 @@ internal sealed class Authority : IDisposable
 
     public string Pem => $"{_own.ExportCertificatePem()}\n";
 
+    /// <summary>The HOCON that makes a node trust only this authority.</summary>
+    public string Trust => $"akka.remote.dot-netty.tcp.ssl.authority-file = \"{AuthoritiesFile.Replace('\\', '/')}\"";
+
     private string AuthoritiesFile => Path.Combine(_folder, "authority.pem");
 
     private string NoAuthorities => Path.Combine(_folder, "none");

@@ -58,7 +58,9 @@ public sealed class PackageContentTests(PackageFeed feed)
             Assert.NotNull(zip.GetEntry($"lib/net10.0/{library}.dll"));
             Assert.NotNull(zip.GetEntry($"lib/net10.0/{library}.xml"));
         }
-        Assert.Equal(["Akka", "Akka.Remote", "CretoAkka.Core", "Google.Protobuf"], Dependencies("CretoAkka"));
+        Assert.Equal(
+            ["Akka", "Akka.Remote", "CretoAkka.Core", "CretoAkka.Sockets", "Google.Protobuf"],
+            Dependencies("CretoAkka"));
         Assert.Empty(Dependencies("CretoAkka.Core"));
         Assert.Equal(["Akka.Remote"], Dependencies("CretoAkka.Sockets"));
         Assert.Equal(

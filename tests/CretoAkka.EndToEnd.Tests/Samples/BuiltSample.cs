@@ -11,16 +11,10 @@ internal static class BuiltSample
 
     /// <summary>Starts a sample by its name, or a variant of one by the full path of its assembly.</summary>
     public static ChildProcess Start(string sample, params string[] arguments) =>
-        Start(sample, environment: [], arguments);
-
-    public static ChildProcess Start(
-        string sample, Dictionary<string, string> environment, params string[] arguments) =>
-        new("dotnet", [Path.IsPathRooted(sample) ? sample : BuildOutput.Of($"samples/{sample}"), .. arguments], start =>
-        {
-            start.WorkingDirectory = Folder;
-            foreach (var (name, value) in environment)
-                start.Environment[name] = value;
-        });
+        new(
+            "dotnet",
+            [Path.IsPathRooted(sample) ? sample : BuildOutput.Of($"samples/{sample}"), .. arguments],
+            start => start.WorkingDirectory = Folder);
 
     /// <summary>Waits until a bare node has delivered this many messages to a peer whose circuit is closed.</summary>
     public static Task DeliversAsync(this ChildProcess node, string peer, int messages) => node.ThatAsync(

@@ -84,6 +84,8 @@ public abstract class RemoteNetworkTest : TestKit
         var config = ConfigurationFactory.ParseString("akka.remote.dot-netty.tcp.port = "
             + port.ToString(System.Globalization.CultureInfo.InvariantCulture) + "\n" + more)
             .WithFallback($"{Remote}\n{Transport}");
+        if (by is not null)
+            config = RemoteProtection.Above(config).WithFallback(config);
         var started = ActorSystem.Create(system ?? name, ActorSystemSetup.Create(
             BootstrapSetup.Create().WithConfig(config),
             new PeerCircuitsSetup { Settings = settings, Authenticator = by, Time = time ?? TimeProvider.System }));

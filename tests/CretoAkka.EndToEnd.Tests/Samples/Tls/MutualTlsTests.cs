@@ -35,46 +35,43 @@ public sealed class MutualTlsTests : IDisposable
         await using var plain = BuiltSample.Start("BareNode", _files.Write("node-3", "node-1", protocol: "akka.tcp"));
         await using var forged = Start("node-4", "node-1", other.Issue("node-4", Here));
         await plain.SaysAsync("node-1 Open: 0 delivered");
-        await forged.ThatAsync(() => forged.HasSaid("node-1 Open: 0 delivered") || forged.HasExited, "gives up");
+        await forged.SaysAsync("node-1 Open: 0 delivered");
         await WithoutCertificateAsync(_files.PortOf("node-1"));
 
         await one.DeliversAsync("node-2", 10);
         Assert.False(one.HasSaid("vote: node-3") || one.HasSaid("vote: node-4"), string.Join('\n', one.Lines));
     }
 
-    // Akka.Remote itself stops the node, here and in the next test. docs/security.md warns about this.
     [UnixFact]
-    public async Task A_node_that_is_shown_a_certificate_for_another_host_sends_nothing_and_stops()
+    public async Task A_node_that_is_shown_a_certificate_for_another_host_sends_nothing_and_opens_that_circuit()
     {
-        const string Info = "akka.loglevel = INFO";
-        await using var one = Start("node-1", "node-2", _authority.Issue("node-1", Here) + "\n" + Info);
+        await using var one = Start("node-1", "node-2", _authority.Issue("node-1", Here));
         // node-2 never connects to node-1 itself.
         await using var two = Start("node-2", "nobody", _authority.Issue("node-2", "other.example"));
 
-        await one.SaysAsync("Hostname validation failed");
-        Assert.Equal(0, await one.ExitAsync());
-        Assert.True(one.HasSaid("TlsHandshakeFailureReason"), string.Join('\n', one.Lines));
+        await one.SaysAsync("so the connection is closed");
+        await one.SaysAsync("node-2 Open: 0 delivered");
         Assert.False(two.HasSaid("vote: node-1"), string.Join('\n', two.Lines));
     }
 
     [UnixFact]
-    public async Task A_peer_that_hangs_up_during_the_handshake_stops_whoever_called_it()
+    public async Task A_peer_that_hangs_up_during_the_handshake_only_gets_its_circuit_opened()
     {
         using var peer = new TcpListener(IPAddress.Loopback, _files.PortOf("node-2"));
         peer.Start();
         await using var one = Start("node-1", "node-2", _authority.Issue("node-1", Here));
-        var exit = one.ExitAsync();
+        var opened = Task.WhenAll(one.SaysAsync("The TLS handshake with"), one.SaysAsync("node-2 Open: 0 delivered"));
 
-        while (!exit.IsCompleted)
+        while (!opened.IsCompleted)
         {
             var called = peer.AcceptTcpClientAsync();
-            await Task.WhenAny(exit, called);
+            await Task.WhenAny(opened, called);
             if (called.IsCompletedSuccessfully)
                 (await called).Dispose();
         }
 
-        Assert.Equal(0, await exit);
-        Assert.True(one.HasSaid("TLS handshake failed"), string.Join('\n', one.Lines));
+        await opened;
+        Assert.False(one.HasExited, string.Join('\n', one.Lines));
     }
 
     // With TLS 1.3, a client without a certificate learns of its rejection only when it reads.
@@ -93,5 +90,5 @@ public sealed class MutualTlsTests : IDisposable
     }
 
     private ChildProcess Start(string node, string peer, string certificate) => BuiltSample.Start(
-        "BareNode", _authority.Environment, Tls, _files.Write(node, peer, certificate, "akka.ssl.tcp"));
+        "BareNode", Tls, _files.Write(node, peer, $"{certificate}\n{_authority.Trust}", "akka.ssl.tcp"));
 }

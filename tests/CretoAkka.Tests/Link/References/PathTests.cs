@@ -124,7 +124,9 @@ public sealed class PathTests : RemoteNetworkTest
     {
         using var keys = new Ed25519PeerAuthenticator(
             Ed25519PeerAuthenticator.CreateKeyPair().PrivateKey, new Dictionary<PeerId, byte[]>());
-        var a = protection == "keys" ? Node("a", by: keys, more: Warnings) : Node("a", more: Warnings + protection);
+        var a = protection == "keys"
+            ? Node("a", by: keys, more: Warnings + "akka.remote.keys-protect-remoting = off")
+            : Node("a", more: Warnings + protection);
         a.Circuits.AddPeer("b", CreateTestProbe().Ref);
         var peer = a.Circuits.GetActor("b");
         a.System.EventStream.Subscribe(TestActor, typeof(Warning));
