@@ -23,7 +23,7 @@ internal static class ListedNode
         var own = ListeningAt(listed, named);
         own.CheckAkka();
         var config = own.ToConfig();
-        if (setups.OfType<PeerCircuitsSetup>().LastOrDefault()?.Authenticator is not null)
+        if (setups.OfType<IKeySetup>().LastOrDefault() is { HasKeys: true })
             config = RemoteProtection.Above(config).WithFallback(config);
         var bootstrap = BootstrapSetup.Create().WithConfig(config);
         var system = Listen(listed, ActorSystemSetup.Create([bootstrap, new Name(name), .. setups]));

@@ -83,3 +83,9 @@ internal static class RemoteProtection
     private static CretoConfigurationException Refusal(string text) =>
         new(ConfigurationProblem.OfText(ConfigurationOrigin.Unknown, text, found: null));
 }
+
+/// <summary>A setup that can give a node signing keys.</summary>
+internal interface IKeySetup
+{
+    bool HasKeys { get; }
+}
