@@ -48,7 +48,7 @@ public sealed class ReassemblyBudgetTests
     }
 
     [Fact]
-    public void The_last_chunk_completes_the_message_and_releases_the_reservation()
+    public void The_last_chunk_completes_the_message_which_stays_reserved_until_it_is_released()
     {
         var data = new byte[MiB + 1];
         new Random(1).NextBytes(data);
@@ -58,6 +58,8 @@ public sealed class ReassemblyBudgetTests
             Assert.True(_budget.TryAppend(message, chunk, TimeSpan.Zero, out whole));
 
         Assert.Equal(data, whole);
+        Assert.Equal(data.Length, _budget.Reserved);
+        _budget.Release(message);
         Assert.Equal(0, _budget.Reserved);
     }
 
