@@ -39,6 +39,9 @@ internal readonly record struct Acknowledgement(ulong Nonce, long Incarnation, l
     /// senders. A replayed acknowledgement repeats the number, and so shows no progress.
     /// </summary>
     public long BacklogProgress { get; init; }
+
+    /// <summary>A number that grows while the receiver lacks memory, and its actors work through their mail.</summary>
+    public long RoomProgress { get; init; }
 }
 
 /// <summary>The result of validating an acknowledgement.</summary>

@@ -1,57 +1,122 @@
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Serialization;
+using CretoAkka.Configuration;
 
 namespace CretoAkka.Tests.Sessions;
 
 [Trait("Decision", "D28")]
-public sealed class LackOfMemoryTests
+public sealed class LackOfMemoryTests : IDisposable
 {
+    private readonly VirtualNetwork _network = new()
+    {
+        Seed = 1,
+        Hocon = $"""
+            akka.actor.serializers.blocks = "{typeof(BlockSerializer).AssemblyQualifiedName}"
+            akka.actor.serialization-bindings."{typeof(Block).AssemblyQualifiedName}" = blocks
+            """,
+    };
+
+    private readonly List<int> _numbers = [];
+
+    private VirtualNode A => _network.Nodes["a"];
+
+    private VirtualNode T => _network.Nodes["t"];
+
+    private BlockSerializer Heap => (BlockSerializer)T.System.Serialization.FindSerializerForType(typeof(Block));
+
+    public void Dispose() => _network.Dispose();
+
     [Theory]
     [InlineData(100)]
     [InlineData(1_000_000)]
     public void Messages_that_the_heap_cannot_take_now_arrive_later_once_and_in_order(int bytes)
     {
-        using var network = new VirtualNetwork
-        {
-            Seed = 1,
-            Hocon = $"""
-                akka.actor.serializers.blocks = "{typeof(BlockSerializer).AssemblyQualifiedName}"
-                akka.actor.serialization-bindings."{typeof(Block).AssemblyQualifiedName}" = blocks
-                """,
-        };
-        var numbers = new List<int>();
-        var (a, t) = (network.Start("a"), network.Start("t", replica: _ => Props.Create(() => new Reader(numbers))));
-        network.Introduce();
-        network.Pass(Seconds(1));
-        var serializer = (BlockSerializer)t.System.Serialization.FindSerializerForType(typeof(Block));
-        serializer.Room = 2;
+        Start();
+        Heap.Room = 2;
 
-        for (byte i = 0; i < 6; i++)
-            a.Circuits.Send("t", new Block([i, .. new byte[bytes]]));
-        network.Pass(Seconds(30));
-        Assert.Equal([0, 1], numbers);
-        serializer.Room = 100;
-        network.Pass(Seconds(10));
+        Send(0, 6, bytes);
+        _network.Pass(Seconds(20));
+        Assert.Equal([0, 1], _numbers);
+        Heap.Room = 2;
+        _network.Pass(Seconds(20)); // Each message has a wait of its own.
+        Heap.Room = 100;
+        _network.Pass(Seconds(10));
 
-        Assert.Equal(Enumerable.Range(0, 6), numbers);
-        Assert.Equal(0, a.Circuits.GetStats("t").Trips);
-        Assert.Contains(a.Warnings, line => line.Contains("has no room", StringComparison.Ordinal));
-        Assert.Single(t.Warnings, line => line.Contains("no memory for it", StringComparison.Ordinal));
-        Assert.Empty(t.Errors);
+        Assert.Equal(Enumerable.Range(0, 6), _numbers);
+        Assert.Equal(0, A.Circuits.GetStats("t").Trips);
+        Assert.Contains(A.Warnings, line => line.Contains("has no room", StringComparison.Ordinal));
+        Assert.Single(T.Warnings, line => line.Contains("no memory for it", StringComparison.Ordinal));
+        Assert.Empty(T.Errors);
+    }
+
+    [Theory]
+    [InlineData(100)]
+    [InlineData(1_000_000)]
+    public void A_message_that_never_fits_is_refused_and_those_behind_it_arrive(int bytes)
+    {
+        Start();
+        Heap.Room = 100;
+        Heap.MaxBytes = 10;
+
+        Send(0, 1, bytes);
+        Send(1, 19, bytes: 1);
+        _network.Pass(Seconds(35));
+
+        Assert.Equal(Enumerable.Range(1, 19), _numbers);
+        Assert.Equal(1, A.Circuits.FindPeer("t")!.LostMessages);
+        Assert.Contains(T.Warnings, line => line.Contains("is dropped", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_message_waits_for_as_long_as_the_backlog_before_it_takes_the_memory()
+    {
+        Start(cost: 10, "creto.circuit-breaker.fallback.max-queue-time = 25s");
+        Heap.Room = 10;
+
+        Send(0, 12, bytes: 200_000);
+        _network.PassUntil(() => _numbers.Count == 9, Seconds(100));
+        Heap.Room = 100;
+        _network.Pass(Seconds(40));
+
+        Assert.Equal(Enumerable.Range(0, 12), _numbers);
+    }
+
+    private void Start(int cost = 0, string sender = "")
+    {
+        var settings = CretoConfiguration.Reference.ToSettings();
+        settings = settings with { Fallback = settings.Fallback with { MemoryBytes = 25_600_000 } };
+        _network.Start("a", hocon: sender);
+        _network.Start("t", settings, replica: t => Props.Create(() => new Reader(_numbers, t.Time, Seconds(cost))));
+        _network.Introduce();
+        _network.Pass(Seconds(1));
+    }
+
+    private void Send(byte first, int count, int bytes)
+    {
+        for (var number = first; number < first + count; number++)
+            A.Circuits.Send("t", new Block([number, .. new byte[bytes]]));
     }
 
     private sealed record Block(byte[] Bytes);
 
     private sealed class Reader : ReceiveActor
     {
-        public Reader(List<int> numbers) => Receive<Block>(block => numbers.Add(block.Bytes[0]));
+        public Reader(List<int> numbers, TimeProvider time, TimeSpan cost) => ReceiveAsync<Block>(async block =>
+        {
+            var worked = new TaskCompletionSource();
+            time.CreateTimer(_ => worked.SetResult(), null, cost, Timeout.InfiniteTimeSpan);
+            await worked.Task;
+            numbers.Add(block.Bytes[0]);
+        });
     }
 
     private sealed class BlockSerializer(ExtendedActorSystem system) : Serializer(system)
     {
         /// <summary>How many more messages the heap takes. The sender's has no room to read its own either.</summary>
         public int Room { get; set; }
+
+        public int MaxBytes { get; set; } = int.MaxValue;
 
         public override int Identifier => 4712;
 
@@ -62,6 +127,6 @@ public sealed class LackOfMemoryTests
         [SuppressMessage("Usage", "CA2201", Justification = "It stands for a full heap.")]
         [SuppressMessage("Design", "MA0012", Justification = "It stands for a full heap.")]
         public override object FromBinary(byte[] bytes, Type type) =>
-            Room-- > 0 ? new Block(bytes) : throw new OutOfMemoryException();
+            bytes.Length <= MaxBytes && Room-- > 0 ? new Block(bytes) : throw new OutOfMemoryException();
     }
 }

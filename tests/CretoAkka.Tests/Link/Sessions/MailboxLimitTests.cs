@@ -136,6 +136,22 @@ public sealed class MailboxLimitTests : IDisposable
     }
 
     [Fact]
+    public async Task Behind_an_actor_that_hangs_messages_expire_and_SendAsync_ends()
+    {
+        const string Sender = "creto.circuit-breaker.fallback { max-queue-time = 10s, max-queue-size = 10 }";
+        Start("", helper: _ => null, isTarget: false, cost: 3_600_000, sender: Sender);
+        Send(A.Circuits.GetActor("t", "/user/worker"));
+        _network.Pass(Seconds(1));
+        var calls = Enumerable.Range(0, 20).Select(i => A.Circuits.SendAsync("t", Job(i)).AsTask()).ToList();
+
+        _network.Pass(Seconds(15));
+
+        Assert.True(calls[^1].IsCompleted);
+        await Assert.ThrowsAsync<TimeoutException>(() => calls[^1]);
+        Assert.InRange(A.Circuits.GetMessages("t").Ledger.Expired, 300, Jobs);
+    }
+
+    [Fact]
     public void Messages_for_a_target_that_is_missing_still_expire()
     {
         _network.Start("t", hocon: "creto.session.delivery-timeout = 1m", replica: _ => Props.Create(() => new Echo()));

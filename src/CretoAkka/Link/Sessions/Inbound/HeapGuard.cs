@@ -39,11 +39,11 @@ internal sealed class HeapGuard(long size, IHeap? heap)
     }
 
     /// <summary>Waits for the turn to read a large message. If the result is true, call <see cref="Exit"/>.</summary>
-    /// <returns>False if the read would probably fail as the last one did.</returns>
-    public bool TryEnter(TimeSpan now)
+    /// <returns>False if the read would probably fail as the last one did, unless it is the last try.</returns>
+    public bool TryEnter(TimeSpan now, bool isLastTry = false)
     {
         _reading.Enter();
-        if (now >= _shortage.Until || heap is null || heap.UsedBytes < _shortage.UsedBytes)
+        if (isLastTry || now >= _shortage.Until || heap is null || heap.UsedBytes < _shortage.UsedBytes)
             return true;
         _reading.Exit();
         CollectIfDue(now);

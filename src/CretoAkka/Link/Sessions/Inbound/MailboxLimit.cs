@@ -15,6 +15,9 @@ internal sealed class MailboxLimit(ICircuitView view, NodeContext node)
     private readonly Dictionary<IActorRef, PeerBacklog> _backlogs = new(ReferenceEqualityComparer.Instance);
     private long _unreadBytes;
 
+    // Since when the next message has found no memory, although no backlog of this class takes any.
+    private TimeSpan? _starvedSince;
+
     /// <summary>Whether the peer must keep its further messages of this class.</summary>
     public bool IsReached { get; private set; }
 
@@ -31,27 +34,36 @@ internal sealed class MailboxLimit(ICircuitView view, NodeContext node)
     }
 
     /// <summary>Checks whether there is room again. Call it when a frame arrives.</summary>
-    public void Recheck()
-    {
-        if (IsReached)
-            ReadMailboxes();
-    }
+    /// <returns>Whether the peer waits for room, and the actors are making some.</returns>
+    public bool Recheck() => (IsReached || _starvedSince is not null) && ReadMailboxes();
 
-    private void ReadMailboxes()
+    /// <summary>Returns whether the next message has waited for memory in vain, so that it would never fit.</summary>
+    public bool IsStarved(TimeSpan timeout) => view.Now - _starvedSince >= timeout;
+
+    /// <summary>Records that the next message must wait for memory.</summary>
+    public void OnNoMemory() => _starvedSince ??= view.Now;
+
+    /// <summary>Records that a message was read or given up.</summary>
+    public void EndWait() => _starvedSince = null;
+
+    private bool ReadMailboxes()
     {
-        var (now, total) = (view.Now, 0L);
+        var (now, total, hasProgress) = (view.Now, 0L, false);
         _unreadBytes = 0;
         foreach (var (actor, backlog) in _backlogs)
         {
-            backlog.Update(now);
+            hasProgress |= backlog.Update(now);
             total += backlog.Bytes;
             if (backlog.Bytes == 0)
                 _backlogs.Remove(actor);
         }
+        if (_starvedSince is not null && total > node.Heap.AssuredBytes)
+            _starvedSince = now;
         IsReached = !node.Heap.HasRoomFor(total, now);
         if (!IsReached)
-            return;
+            return hasProgress;
         view.Peer.FloodedAt = now;
         node.MessageLog.MailboxLimit(view.Peer.Id, _backlogs.MaxBy(pair => pair.Value.Bytes).Key.Path);
+        return hasProgress;
     }
 }

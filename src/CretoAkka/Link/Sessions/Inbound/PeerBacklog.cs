@@ -22,6 +22,7 @@ internal sealed class PeerBacklog
     private readonly List<(WeakReference Message, int Bytes)> _samples = [];
     private (int Messages, long Bytes) _added;
     private long _smallest = long.MaxValue;
+    private int _taken;
 
     public PeerBacklog(PeerId peer, IActorRef actor, HeapGuard heap)
     {
@@ -43,12 +44,15 @@ internal sealed class PeerBacklog
     }
 
     /// <summary>Reads the mailbox.</summary>
-    public void Update(TimeSpan now)
+    /// <returns>Whether the actor has taken a message of any sender since the last reading.</returns>
+    public bool Update(TimeSpan now)
     {
-        var mailbox = LiveActor.Of(_actor)?.ReadMailbox(_peer) ?? default;
+        var (mailbox, takenBefore) = (LiveActor.Of(_actor)?.ReadMailbox(_peer) ?? default, _taken);
+        _taken = mailbox.Taken;
         _share.Update(mailbox, _added, now);
         _added = default;
         Bytes = _mayReorder ? Math.Max(_share.Messages * _smallest, SampledBytes(mailbox.Waiting)) : _share.Bytes;
+        return _taken != takenBefore;
     }
 
     // An actor may keep the messages that it has handled, so no more of them count than its mailbox holds.

@@ -32,10 +32,12 @@ internal sealed class TargetDispatcher(
     public MailboxLimit LimitOf(MessageClass of) => _limits[of.Index] ??= new(view, node);
 
     /// <inheritdoc cref="MailboxLimit.Recheck"/>
-    public void RecheckLimits()
+    public bool RecheckLimits()
     {
+        var hasProgress = false;
         foreach (var limit in _limits)
-            limit?.Recheck();
+            hasProgress |= limit?.Recheck() == true;
+        return hasProgress;
     }
 
     /// <inheritdoc cref="TargetFinder.Find"/>
@@ -60,31 +62,49 @@ internal sealed class TargetDispatcher(
 
     /// <summary>Deserializes a message. One that this node cannot read is counted and logged.</summary>
     /// <returns>False if the heap has no room for the message now.</returns>
-    public bool TryRead(in Payload payload, out ReadMessage read)
+    public bool TryRead(in Payload payload, MessageClass of, TimeSpan timeout, out ReadMessage read)
     {
         read = default;
+        var limit = LimitOf(of);
         // Only the attempt shows how much memory an object needs, so large messages try it one at a time.
         var isLarge = payload.Bytes > node.Heap.AssuredBytes;
-        if (isLarge && !node.Heap.TryEnter(view.Now))
+        if (isLarge && !node.Heap.TryEnter(view.Now, isLastTry: limit.IsStarved(timeout)))
+        {
+            limit.OnNoMemory();
             return false;
+        }
         try
         {
             read = Read(payload);
+            limit.EndWait();
             return true;
         }
         catch (OutOfMemoryException)
         {
-            node.Heap.OnOutOfMemory(payload.Bytes, view.Now);
-            node.MessageLog.NotRead(
-                view.Peer.Id, payload.Manifest,
-                "this node has no memory for it now, so it waits at its sender. If that lasts, send smaller messages");
-            return false;
+            return !WaitsForMemory(payload, of, timeout);
         }
         finally
         {
             if (isLarge)
                 node.Heap.Exit();
         }
+    }
+
+    /// <summary>Reports a message for which the heap has no room. Returns false if it is given up.</summary>
+    public bool WaitsForMemory(in Payload payload, MessageClass of, TimeSpan timeout)
+    {
+        var (limit, name) = (LimitOf(of), _inbound.Open(payload).Payload.Manifest);
+        if (limit.IsStarved(timeout))
+        {
+            limit.EndWait();
+            anomalies.Increment(SessionAnomaly.UnreadablePayload);
+            node.MessageLog.NoMemory(view.Peer.Id, name, isDropped: true);
+            return false;
+        }
+        limit.OnNoMemory();
+        node.Heap.OnOutOfMemory(payload.Bytes, view.Now);
+        node.MessageLog.NoMemory(view.Peer.Id, name, isDropped: false);
+        return true;
     }
 
     /// <summary>
