@@ -143,15 +143,13 @@ public sealed partial class PeerCircuits
     /// <summary>
     /// Declares that the protocol no longer needs the instances of a lane up to <paramref name="instance"/>. Waiting
     /// messages of these instances end as superseded, in the queues of all peers. Messages of these instances that are
-    /// sent later end the same way. Messages that have already left this node are not recalled.
+    /// sent later are not affected. Messages that have already left this node are not recalled.
     /// </summary>
     /// <param name="lane">
     /// The lane: see <see cref="MessageTraits.Lane"/>. Each peer's queue tracks only the first 1,000 lanes that it
     /// sees. Watermarks for other lanes are ignored, and the log warns once.
     /// </param>
-    /// <param name="instance">
-    /// The last instance that is no longer needed. A number at or below the current watermark changes nothing.
-    /// </param>
+    /// <param name="instance">The last instance that is no longer needed.</param>
     /// <exception cref="ArgumentNullException">The lane is null.</exception>
     public void AdvanceWatermark(string lane, long instance)
     {
@@ -160,23 +158,18 @@ public sealed partial class PeerCircuits
     }
 
     /// <summary>
-    /// Declares the traits of all messages of class <typeparamref name="T"/>, from now on. Derived classes inherit the
-    /// traits, unless they have their own declaration. Traits that are passed to <see cref="Send"/> take precedence.
+    /// Declares the traits of all messages of type <typeparamref name="T"/>, from now on. Traits that are passed to
+    /// <see cref="Send"/> come first, then those of the most derived class, and then those of the most derived
+    /// interface. A message that has only the traits of two unrelated interfaces is refused.
     /// </summary>
-    /// <typeparam name="T">A class or struct. For an interface, this only logs a warning.</typeparam>
+    /// <typeparam name="T">A class, a struct or an interface.</typeparam>
     /// <param name="traits">
     /// Returns the traits of a message. The function must be thread-safe and must not block. If it throws, the message
     /// is refused.
     /// </param>
     /// <exception cref="ArgumentNullException">The function is null.</exception>
     public void DeclareTraits<T>(Func<T, MessageTraits> traits)
-        where T : notnull
-    {
-        var isNewInterface = typeof(T).IsInterface && !_node.Traits.Interfaces.Contains(typeof(T));
-        _node.Traits.Declare(traits);
-        if (isNewInterface)
-            _node.MessageLog.TraitsOfInterface(typeof(T));
-    }
+        where T : notnull => _node.Traits.Declare(traits);
 
     /// <summary>
     /// Allows the records of an assembly to be sent and received without a serializer of their own. Register them on

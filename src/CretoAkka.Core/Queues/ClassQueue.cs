@@ -221,7 +221,7 @@ internal sealed class ClassQueue<TItem>(
     public void End(Pending<TItem> message, PendingOutcome outcome)
     {
         if (outcome == PendingOutcome.Delivered)
-            message.Key?.Delivered(message.Label.Version);
+            message.Key?.Delivered(message);
         if (message.State == PendingState.InFlight)
             RemoveInFlight(message);
         else
@@ -307,12 +307,9 @@ internal sealed class ClassQueue<TItem>(
         _isBusy = Waiting > threshold * policy.MaxCount || Footprint > threshold * policy.MaxBytes;
     }
 
-    /// <summary>
-    /// Returns whether a message is obsolete because of a newer version or a watermark. Do not call this method for a
-    /// waiting message: a message with a key would find its own version waiting, and count as obsolete.
-    /// </summary>
+    /// <summary>Returns whether a message is obsolete because of a newer version or a watermark.</summary>
     public bool IsSuperseded(Pending<TItem> message) =>
-        message.Lane?.IsSuperseded(message.Label.Instance) == true || _keys.IsSuperseded(message.Label);
+        message.Lane?.IsSuperseded(message) == true || _keys.IsSuperseded(message);
 
     // Reserved messages do not count, because their senders have waited for room and must not displace other messages.
     private bool IsOverfull(QueueBounds bounds) => Exceeds(bounds, Droppable, _bytes - _reservedBytes);

@@ -7,10 +7,10 @@ internal sealed class KeyVersionTable<TItem>(StepCount steps)
 {
     private readonly Dictionary<string, KeyVersions<TItem>> _keys = new(StringComparer.Ordinal);
 
-    public bool IsSuperseded(in MessageLabel label)
+    public bool IsSuperseded(Pending<TItem> message)
     {
         steps.Value++;
-        return label.Key is { } key && _keys.TryGetValue(key, out var versions) && versions.IsSuperseded(label.Version);
+        return message.Label.Key is { } key && _keys.TryGetValue(key, out var known) && known.IsSuperseded(message);
     }
 
     public KeyVersions<TItem> Of(string key)
@@ -40,7 +40,7 @@ internal sealed class KeyVersionTable<TItem>(StepCount steps)
 internal sealed class KeyVersions<TItem>(string key)
 {
     private Pending<TItem>? _newestInFlight;
-    private long? _delivered;
+    private Rank? _delivered;
 
     public string Key { get; } = key;
 
@@ -49,13 +49,9 @@ internal sealed class KeyVersions<TItem>(string key)
 
     public bool IsPending => Waiting is not null || _newestInFlight is not null;
 
-    /// <summary>
-    /// Returns whether a version is obsolete: the same or a newer version is waiting, or a newer version is in flight
-    /// or was delivered.
-    /// </summary>
-    /// <remarks>A version that is in flight may be queued again, because the first copy may be lost.</remarks>
-    public bool IsSuperseded(long version) =>
-        Waiting?.Label.Version >= version || _newestInFlight?.Label.Version > version || _delivered > version;
+    /// <summary>Returns whether a newer version is waiting, is in flight or was delivered.</summary>
+    public bool IsSuperseded(Pending<TItem> message) => RankOf(message) is var rank
+        && (RankOf(Waiting) > rank || RankOf(_newestInFlight) > rank || _delivered > rank);
 
     public void AddInFlight(Pending<TItem> message)
     {
@@ -77,5 +73,10 @@ internal sealed class KeyVersions<TItem>(string key)
         (message.OlderInFlight, message.NewerInFlight) = (null, null);
     }
 
-    public void Delivered(long version) => _delivered = _delivered > version ? _delivered : version;
+    public void Delivered(Pending<TItem> message) =>
+        _delivered = _delivered > RankOf(message) ? _delivered : RankOf(message);
+
+    // Of two messages with the same version, the later one is newer.
+    private static Rank? RankOf(Pending<TItem>? message) =>
+        message is null ? null : new(message.Label.Version, message.Sequence);
 }

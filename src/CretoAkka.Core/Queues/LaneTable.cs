@@ -60,16 +60,13 @@ internal sealed class Lane<TItem>(StepCount steps)
     private readonly SortedChain<Pending<TItem>>[] _waiting =
         [.. Enumerable.Range(0, Classes).Select(_ => new SortedChain<Pending<TItem>>(steps))];
 
-    private long? _watermark;
+    private (long Instance, long Accepted) _watermark;
 
-    public bool IsSuperseded(long instance) => instance <= _watermark;
+    public bool IsSuperseded(Pending<TItem> message) =>
+        message.Sequence <= _watermark.Accepted && message.Label.Instance <= _watermark.Instance;
 
-    /// <summary>Raises the watermark. A value below the current watermark is ignored.</summary>
-    public void Advance(long instance)
-    {
-        if (!IsSuperseded(instance))
-            _watermark = instance;
-    }
+    /// <summary>Sets the watermark, which applies to the messages that the queue has accepted so far.</summary>
+    public void Advance(long instance, long accepted) => _watermark = (instance, accepted);
 
     public Pending<TItem>? Lowest(MessageClass of) => _waiting[of.Index].First?.Value;
 

@@ -381,9 +381,7 @@ public static class CircuitProtocol
     /// <see cref="PeerCircuits.AdvanceWatermark"/>. Messages that have already left this node are not recalled.
     /// </summary>
     /// <param name="Lane">The lane: see <see cref="MessageTraits.Lane"/>.</param>
-    /// <param name="Instance">
-    /// The last instance that is no longer needed. A number at or below the current watermark changes nothing.
-    /// </param>
+    /// <param name="Instance">The last instance that is no longer needed.</param>
     public sealed record AdvanceWatermark(string Lane, long Instance)
         : IPossiblyHarmful, INoSerializationVerificationNeeded;
 
@@ -397,10 +395,7 @@ public static class CircuitProtocol
     /// <param name="Expires">The maximum time that the message stays queued if its peer acknowledges nothing.</param>
     public sealed record Queued(PeerId Peer, int Position, TimeSpan Expires) : IReply;
 
-    /// <summary>
-    /// The message is no longer needed: a newer version was sent, or its instance is at or below the watermark of its
-    /// lane.
-    /// </summary>
+    /// <summary>The message is no longer needed, because a higher version was sent.</summary>
     /// <param name="Peer">The peer that the message was for.</param>
     public sealed record Superseded(PeerId Peer) : IReply;
 

@@ -27,8 +27,8 @@ public sealed record MessageTraits
     public string? SupersedeKey { get; init; }
 
     /// <summary>
-    /// The version of the message within its <see cref="SupersedeKey"/>. A higher number is newer. Often the protocol's
-    /// view number.
+    /// The version of the message within its <see cref="SupersedeKey"/>. A higher number is newer, and so is the later
+    /// of two messages with the same number. Often the protocol's view number.
     /// </summary>
     public long Version { get; init; }
 

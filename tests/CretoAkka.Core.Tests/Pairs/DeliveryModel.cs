@@ -13,9 +13,6 @@ internal sealed class DeliveryModel(bool hasFewRetries)
     private readonly Dictionary<string, Entry> _byName = [];
     private int _session;
 
-    /// <summary>The highest instance that the application no longer needs.</summary>
-    public long Watermark { get; set; } = -1;
-
     public IEnumerable<string> Unfinished =>
         _accepted.Where(entry => entry.Outcome is null).Select(entry => entry.Name);
 
@@ -24,6 +21,13 @@ internal sealed class DeliveryModel(bool hasFewRetries)
 
     public void Accept(string name, MessageLabel label) =>
         _accepted.Add(_byName[name] = new(name, label, _accepted.Count));
+
+    /// <summary>A watermark makes only the messages obsolete that were accepted before it.</summary>
+    public void AdvanceWatermark(long instance)
+    {
+        foreach (var entry in _accepted)
+            entry.IsBelowWatermark |= entry.Label.Lane is not null && entry.Label.Instance <= instance;
+    }
 
     /// <summary>A new session may repeat the messages that the previous one had not acknowledged.</summary>
     public void BeginSession() => _session++;
@@ -60,7 +64,7 @@ internal sealed class DeliveryModel(bool hasFewRetries)
         {
             PendingOutcome.Delivered => message.ArrivedIn is not null,
             PendingOutcome.Expired => message.Label.ExpiresAt <= now,
-            PendingOutcome.Superseded => IsObsolete(message.Label),
+            PendingOutcome.Superseded => IsObsolete(message),
             PendingOutcome.Exhausted => hasFewRetries || message.RefusedIn is not null,
             _ => false,
         };
@@ -83,9 +87,9 @@ internal sealed class DeliveryModel(bool hasFewRetries)
         }
     }
 
-    private bool IsObsolete(MessageLabel label) => (label.Lane is not null && label.Instance <= Watermark)
-        || (label.Key is not null
-            && _accepted.Exists(other => other.Label.Key == label.Key && other.Label.Version > label.Version));
+    private bool IsObsolete(Entry message) => message.IsBelowWatermark
+        || (message.Label.Key is not null && _accepted.Exists(other => other.Label.Key == message.Label.Key
+            && (other.Label.Version, other.Index).CompareTo((message.Label.Version, message.Index)) > 0));
 
     private static void Check(bool holds, Entry message, string otherwise)
     {
@@ -95,6 +99,8 @@ internal sealed class DeliveryModel(bool hasFewRetries)
 
     private sealed record Entry(string Name, MessageLabel Label, int Index)
     {
+        public bool IsBelowWatermark { get; set; }
+
         public int? ArrivedIn { get; set; }
 
         public int? RefusedIn { get; set; }

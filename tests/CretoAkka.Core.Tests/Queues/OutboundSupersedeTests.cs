@@ -25,13 +25,36 @@ public class OutboundSupersedeTests : OutboundQueueFixture
         Assert.Equal(["new", "b"], TakeAll());
     }
 
+    [Fact]
+    public void Of_two_equal_versions_the_later_one_stays()
+    {
+        AddVersion("first", 2);
+
+        Assert.Equal(Superseded("first"), Told(AddVersion("second", 2).Ended));
+        Assert.Equal(["second"], TakeAll());
+    }
+
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    public void An_older_or_the_same_version_ends_at_once_while_a_newer_one_waits(long version)
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Of_two_equal_versions_that_were_sent_only_the_later_one_is_sent_again(bool hasLaterArrived)
+    {
+        AddVersion("first", 2);
+        var first = Take();
+        AddVersion("second", 2);
+        var second = Take();
+        if (hasLaterArrived)
+            Deliver(second);
+
+        Assert.Equal(Superseded("first"), Told(Queue.Requeue([first, second], Start)));
+        Assert.Equal(hasLaterArrived ? [] : ["second"], TakeAll());
+    }
+
+    [Fact]
+    public void An_older_version_ends_at_once_while_a_newer_one_waits()
     {
         AddVersion("new", 2);
-        var result = AddVersion("late", version);
+        var result = AddVersion("late", 1);
         Assert.Equal(0, result.Position);
         Assert.Equal(Superseded("late"), Told(result.Ended));
         Assert.Equal(["new"], TakeAll());
@@ -168,16 +191,15 @@ public class OutboundSupersedeTests : OutboundQueueFixture
     }
 
     [Fact]
-    public void A_message_that_arrives_or_returns_below_the_watermark_ends_at_once_and_watermarks_only_rise()
+    public void A_watermark_ends_a_lost_message_but_none_that_comes_later()
     {
         AddInstance("sent", 5);
         var sent = Take();
         Assert.Empty(Queue.AdvanceWatermark("slot", 5));
-        Assert.Empty(Queue.AdvanceWatermark("slot", 2));
-        Assert.Equal(PendingState.InFlight, sent.State);
-        Assert.Equal(Superseded("late"), Told(AddInstance("late", 5).Ended));
-        Assert.Equal(Superseded("sent"), Told(Queue.Requeue([sent], Start)));
-        Assert.Equal(1, AddInstance("next", 6).Position);
+
+        Assert.Empty(AddInstance("later", 5).Ended);
+        Assert.Equal(Superseded("sent"), Told(Queue.Requeue([sent, Take()], Start)));
+        Assert.Equal(["later"], TakeAll());
     }
 
     [Fact]

@@ -19,8 +19,8 @@ internal sealed class ReferenceQueue(OutboundPolicy policy)
     private static readonly MessageClass[] Classes = [MessageClass.Critical, MessageClass.Normal, MessageClass.Bulk];
 
     private readonly List<Message> _pending = [];
-    private readonly Dictionary<string, long> _marks = [];
-    private readonly List<(MessageClass Class, string Key, long Version)> _delivered = [];
+    private readonly Dictionary<string, (long Instance, int Accepted)> _marks = [];
+    private readonly List<Message> _delivered = [];
     private readonly int[,] _endings = new int[3, Enum.GetValues<PendingOutcome>().Length];
     private readonly bool[] _isBusy = new bool[3];
     private readonly int[] _acceptedOf = new int[3];
@@ -110,8 +110,8 @@ internal sealed class ReferenceQueue(OutboundPolicy policy)
     public void End(Message message, PendingOutcome outcome)
     {
         _pending.Remove(message);
-        if (outcome == PendingOutcome.Delivered && message.Label.Key is { } key)
-            _delivered.Add((message.Label.Class, key, message.Label.Version));
+        if (outcome == PendingOutcome.Delivered && HasKey(message))
+            _delivered.Add(message);
         Count(message, outcome);
     }
 
@@ -122,9 +122,9 @@ internal sealed class ReferenceQueue(OutboundPolicy policy)
     {
         if (!Meet(lane))
             return;
-        _marks[lane] = Math.Max(_marks[lane], instance);
+        _marks[lane] = (instance, Accepted);
         End(_pending
-            .Where(m => m.SentAs is null && m.Label.Lane == lane && m.Label.Instance <= _marks[lane])
+            .Where(m => m.SentAs is null && m.Label.Lane == lane && m.Label.Instance <= instance)
             .OrderBy(m => m.Label.Class).ThenBy(m => m.Label.Instance).ThenBy(m => m.Place), PendingOutcome.Superseded);
     }
 
@@ -146,7 +146,7 @@ internal sealed class ReferenceQueue(OutboundPolicy policy)
     /// <summary>Forgets unused keys and updates the busy flags. Call it after each operation.</summary>
     public void Settle()
     {
-        _delivered.RemoveAll(d => !_pending.Exists(m => m.Label.Class == d.Class && m.Label.Key == d.Key));
+        _delivered.RemoveAll(d => !_pending.Exists(m => SameKey(m, d)));
         foreach (var of in Classes)
         {
             var (waiting, bounds) = (Waiting(of), Bounds(of));
@@ -203,7 +203,7 @@ internal sealed class ReferenceQueue(OutboundPolicy policy)
     {
         if (lane is null)
             return false;
-        if (_marks.ContainsKey(lane) || (_marks.Count < policy.MaxLanes && _marks.TryAdd(lane, long.MinValue)))
+        if (_marks.ContainsKey(lane) || (_marks.Count < policy.MaxLanes && _marks.TryAdd(lane, default)))
             return true;
         RefusedLanes++;
         return false;
@@ -213,12 +213,10 @@ internal sealed class ReferenceQueue(OutboundPolicy policy)
     private bool HasLane(Message message) => message.Label.Lane is { } lane && _marks.ContainsKey(lane);
 
     private bool IsPassed(Message message) =>
-        (HasLane(message) && message.Label.Instance <= _marks[message.Label.Lane!])
-        || _pending.Exists(m => SameKey(m, message) && (m.SentAs is null
-            ? m.Label.Version >= message.Label.Version
-            : m.Label.Version > message.Label.Version))
-        || _delivered.Exists(d => d.Class == message.Label.Class && d.Key == message.Label.Key
-            && d.Version > message.Label.Version);
+        (HasLane(message) && _marks[message.Label.Lane!] is var mark
+            && message.Label.Instance <= mark.Instance && message.Number <= mark.Accepted)
+        || _pending.Concat(_delivered).Any(m => SameKey(m, message)
+            && (m.Label.Version, m.Number).CompareTo((message.Label.Version, message.Number)) > 0);
 
     private TimeSpan DueAt(Message message)
     {

@@ -169,7 +169,7 @@ public sealed class AskTests : TwoNodes
     [InlineData("unsendable", "System.UriBuilder cannot be sent")]
     [InlineData("unknown to the asker", "does not know")]
     [InlineData("too large for the asker", "max-message-size")]
-    [InlineData("without traits", "The function for the traits")]
+    [InlineData("without traits", "cannot be determined")]
     public async Task An_Ask_fails_at_once_with_the_reason_if_its_reply_is_refused(string kind, string reason)
     {
         UseThreadPool();

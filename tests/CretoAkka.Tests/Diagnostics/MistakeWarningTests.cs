@@ -10,58 +10,9 @@ public sealed class MistakeWarningTests : IDisposable
 {
     private readonly VirtualNetwork _network = new() { Seed = 1, Hocon = "creto.instances.bulk {}" };
 
-    private interface IUrgent;
-
     private VirtualNode A => _network.Nodes["a"];
 
     public void Dispose() => _network.Dispose();
-
-    [Theory]
-    [InlineData(100, 1, true)]
-    [InlineData(100, 0, true)]
-    [InlineData(100, 99, false)]
-    [InlineData(2, 1, false)]
-    public void Positions_that_begin_again_get_a_warning_but_a_late_message_does_not(
-        long watermark, long position, bool warns)
-    {
-        Start();
-        A.Circuits.AdvanceWatermark("round", watermark);
-
-        A.Circuits.Send("b", "vote", new() { Lane = "round", Instance = position });
-        A.Circuits.Broadcast("vote", new() { Lane = "round", Instance = position });
-        _network.Pass(Seconds(1));
-
-        Assert.Empty(_network.Nodes["b"].Received.Messages);
-        Assert.Equal(warns ? 1 : 0, Count("include the epoch in the Instance"));
-    }
-
-    [Fact]
-    public void Traits_of_an_interface_get_one_warning_and_those_of_a_class_none()
-    {
-        Start();
-
-        A.Circuits.DeclareTraits<IUrgent>(_ => MessageTraits.Default);
-        A.Circuits.DeclareTraits<IUrgent>(_ => MessageTraits.Default);
-        A.Circuits.DeclareTraits<string>(_ => MessageTraits.Default);
-        _network.Settle();
-
-        Assert.Matches("IUrgent have no effect", Assert.Single(A.Warnings));
-    }
-
-    [Fact]
-    public void Traits_of_an_interface_in_the_setup_get_the_warning_too()
-    {
-        var time = new VirtualTime();
-        var setup = new PeerCircuitsSetup { Time = time }.DeclareTraits<IUrgent>(_ => MessageTraits.Default);
-        using var system = ActorSystem.Create("a", VirtualCircuits.Setup().And(setup));
-        var warnings = new RecordingRef(system);
-        time.Follow(system);
-        system.EventStream.Subscribe(warnings, typeof(Akka.Event.Warning));
-
-        PeerCircuits.Get(system);
-
-        Assert.Matches("IUrgent have no effect", $"{Assert.Single(warnings.Messages)}");
-    }
 
     [Fact]
     public void Stopping_all_user_actors_logs_an_error_and_the_first_lost_message_a_warning()

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 
@@ -6,15 +7,12 @@ namespace CretoAkka.Queues;
 /// <summary>The declared traits of message types. They apply where the sender gives no traits. Thread-safe.</summary>
 internal sealed class TraitsTable
 {
-    private ImmutableDictionary<Type, Func<object, MessageTraits>> _declared;
+    private Declarations _declared;
 
-    public TraitsTable() => _declared = ImmutableDictionary<Type, Func<object, MessageTraits>>.Empty;
+    public TraitsTable() => _declared = new([]);
 
     /// <summary>Creates a copy of another table.</summary>
     public TraitsTable(TraitsTable other) => _declared = Volatile.Read(ref other._declared);
-
-    /// <summary>The interfaces that have a declaration, which has no effect.</summary>
-    public IEnumerable<Type> Interfaces => Volatile.Read(ref _declared).Keys.Where(static type => type.IsInterface);
 
     /// <summary>Declares the traits of a type. A later declaration of the same type replaces the earlier one.</summary>
     public void Declare<T>(Func<T, MessageTraits> traits)
@@ -23,7 +21,7 @@ internal sealed class TraitsTable
         ArgumentNullException.ThrowIfNull(traits);
         ImmutableInterlocked.Update(
             ref _declared,
-            static (declared, of) => declared.SetItem(typeof(T), payload => of((T)payload)),
+            static (declared, of) => new(declared.Functions.SetItem(typeof(T), payload => of((T)payload))),
             traits);
     }
 
@@ -45,25 +43,33 @@ internal sealed class TraitsTable
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             traits = MessageTraits.Default;
-            flaw = $"The function for the traits of a {TypeNames.Of(payload.GetType())} failed: {e.Message}";
+            flaw = $"The traits of a {TypeNames.Of(payload.GetType())} cannot be determined: {e.Message}";
             return false;
         }
     }
 
-    /// <summary>
-    /// Returns the traits declared for the class of a message or its nearest base class. Exceptions from the declaring
-    /// function are passed on.
-    /// </summary>
-    public MessageTraits Of(object payload)
+    /// <summary>Returns the declared traits of a message. Exceptions from their function are passed on.</summary>
+    public MessageTraits Of(object payload) =>
+        Volatile.Read(ref _declared).FunctionOf(payload.GetType())?.Invoke(payload) ?? MessageTraits.Default;
+
+    private sealed class Declarations(ImmutableDictionary<Type, Func<object, MessageTraits>> functions)
     {
-        var declared = Volatile.Read(ref _declared);
-        if (declared.IsEmpty)
-            return MessageTraits.Default;
-        for (var type = payload.GetType(); type is not null; type = type.BaseType)
+        private readonly ConcurrentDictionary<Type, Func<object, MessageTraits>?> _found = [];
+
+        public ImmutableDictionary<Type, Func<object, MessageTraits>> Functions => functions;
+
+        public Func<object, MessageTraits>? FunctionOf(Type type) =>
+            functions.IsEmpty ? null : _found.GetOrAdd(type, static (one, all) => all.Find(one), this);
+
+        private Func<object, MessageTraits>? Find(Type type)
         {
-            if (declared.TryGetValue(type, out var of))
-                return of(payload) ?? MessageTraits.Default;
+            var all = functions.Keys.Where(type.IsAssignableTo).ToList();
+            var nearest = all.FindAll(one => !all.Exists(other => other != one && other.IsAssignableTo(one)));
+            if ((nearest.Find(one => !one.IsInterface) ?? (nearest is [var only] ? only : null)) is { } found)
+                return functions[found];
+            var names = string.Join(" and ", nearest.Select(TypeNames.Of).Order(StringComparer.Ordinal));
+            return nearest.Count == 0 ? null : _ => throw new InvalidOperationException(
+                $"Its interfaces {names} each have traits. Call DeclareTraits<{TypeNames.Of(type)}> to choose.");
         }
-        return MessageTraits.Default;
     }
 }

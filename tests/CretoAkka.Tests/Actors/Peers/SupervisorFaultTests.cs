@@ -14,7 +14,7 @@ public sealed class SupervisorFaultTests : VirtualNetworkTest
         Quarantine(a, B);
         a.Circuits.Send(B, 1);
         Network.Settle();
-        a.Circuits.Supervisor.Tell(new AdvanceWatermark(null!, 1), null!);
+        a.Circuits.Supervisor.Tell(new Broadcast(null!), null!);
         Network.Settle();
 
         Assert.Single(a.Errors);

@@ -51,7 +51,7 @@ public sealed class DeclaredTraitsTests : VirtualNetworkTest
 
         Assert.Equal(
             [new Rejected(
-                B, $"The function for the traits of a {TypeNames.Of(typeof(Alarm))} failed: no alarms", null)],
+                B, $"The traits of a {TypeNames.Of(typeof(Alarm))} cannot be determined: no alarms", null)],
             receipts.Messages);
         Assert.Empty(a.Errors);
     }

@@ -12,7 +12,7 @@ namespace CretoAkka.Tests.Queues;
 public sealed class WatermarkTests : VirtualNetworkTest
 {
     [Fact]
-    public void A_watermark_ends_what_waits_below_it_for_every_peer_and_what_comes_later()
+    public void A_watermark_ends_what_waits_below_it_for_every_peer_and_nothing_that_comes_later()
     {
         var (a, _) = Joined();
         a.Circuits.AddPeer("c", VirtualNode.AddressOf("c"));
@@ -29,23 +29,25 @@ public sealed class WatermarkTests : VirtualNetworkTest
         foreach (var peer in (PeerId[])[B, "c"])
         {
             var stats = a.Circuits.GetMessages(peer);
-            Assert.Equal((12L, 7L, 5), (stats.Ledger.Accepted, stats.Ledger.Superseded, stats.Queued));
+            Assert.Equal((12L, 6L, 6), (stats.Ledger.Accepted, stats.Ledger.Superseded, stats.Queued));
             Assert.True(stats.Ledger.Balances);
         }
     }
 
     [Fact]
-    public void A_peer_that_is_added_later_knows_the_watermark()
+    public void A_new_epoch_that_counts_from_1_arrives_and_has_watermarks_of_its_own()
     {
-        var a = Network.Start("a", TestSettings.Of(Peer));
-        a.Circuits.AdvanceWatermark("slot", 6);
-        a.Circuits.AddPeer(B, VirtualNode.AddressOf("b"));
-        a.Circuits.Send(B, 6, Slot(6));
-        a.Circuits.Send(B, 7, Slot(7));
-        Network.Settle();
+        var (a, b) = Joined();
+        a.Circuits.AdvanceWatermark("slot", 100);
+        Quarantine(a, B);
 
-        var stats = a.Circuits.GetMessages(B);
-        Assert.Equal((1L, 1), (stats.Ledger.Superseded, stats.Queued));
+        for (var i = 1; i <= 5; i++)
+            a.Circuits.Send(B, i, Slot(i));
+        a.Circuits.AdvanceWatermark("slot", 2);
+        a.Circuits.ReleaseQuarantine(B);
+        Network.Pass(Ms(3000));
+
+        Assert.Equal([3, 4, 5], b.Received.Messages.Cast<int>());
     }
 
     [Fact]

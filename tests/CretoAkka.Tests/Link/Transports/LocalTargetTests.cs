@@ -38,18 +38,6 @@ public sealed class LocalTargetTests : CircuitTestKit
     }
 
     [Fact]
-    public void A_message_at_the_watermark_is_superseded_and_not_delivered()
-    {
-        Circuits.AdvanceWatermark("votes", 10);
-        Circuits.Send(Peer, "old", new MessageTraits { Lane = "votes", Instance = 10 });
-        Circuits.Send(Peer, "new", new MessageTraits { Lane = "votes", Instance = 11 });
-
-        _target.ExpectMsg("new");
-        Settle();
-        Assert.Equal(1, Circuits.GetMessages(Peer).Ledger.Superseded);
-    }
-
-    [Fact]
     public void An_actor_control_message_is_refused()
     {
         Circuits.Send(Peer, PoisonPill.Instance);
