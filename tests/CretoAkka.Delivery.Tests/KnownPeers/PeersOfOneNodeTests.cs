@@ -13,7 +13,7 @@ public sealed class PeersOfOneNodeTests : TwoNodes
 
     [Theory]
     [InlineData(2, "handed-over")]
-    [InlineData(8, "handed-over")]
+    [InlineData(12, "handed-over")]
     [InlineData(2, "processed")]
     public void Messages_and_replies_arrive_once_and_in_order_through_a_cut_and_a_restart_of_each_end(
         int actors, string ack)
@@ -32,34 +32,47 @@ public sealed class PeersOfOneNodeTests : TwoNodes
     }
 
     [Theory]
-    [InlineData(9)]
-    [InlineData(12)]
-    [InlineData(30)]
-    public void More_peers_than_the_receiver_keeps_sessions_get_no_duplicates_on_a_healthy_network(int actors)
-    {
-        _actors = [.. Enumerable.Range(0, actors).Select(i => $"actor-{i}")];
-        StartReceiver();
-        StartSender();
-
-        AssertExchange();
-    }
-
-    [Fact]
-    public void With_nine_peers_a_message_whose_acknowledgement_was_lost_can_arrive_twice()
+    [InlineData(9, true)]
+    [InlineData(100, true)]
+    [InlineData(300, false)]
+    public void No_number_of_peers_makes_a_message_arrive_twice_when_acknowledgements_are_lost(int count, bool allFit)
     {
         Network.Start("b");
         Network.Start("a");
-        var peers = Enumerable.Range(0, 9).Select(i => $"peer-{i}").ToList();
+        var peers = Enumerable.Range(0, count).Select(i => $"peer-{i}").ToList();
         peers.ForEach(peer => A.Circuits.AddPeer(peer, VirtualNode.AddressOf("b")));
-        var sent = 0;
+        var (sent, step) = (0, 0);
 
-        Pass(5, () =>
+        Pass(0.5, () =>
         {
-            Network.Wire("b", "a").IsCut = sent % 7 == 0;
+            Network.Wire("b", "a").IsCut = ++step % 7 == 0;
             peers.ForEach(peer => A.Circuits.Send(peer, sent++));
         });
+        Network.Wire("b", "a").IsCut = false;
+        Pass(4);
 
-        Assert.NotEqual(Numbers.Distinct().Count(), Numbers.Count());
+        Assert.Equal(Numbers.Distinct().Count(), Numbers.Count());
+        Assert.Equal(allFit, sent == Numbers.Count());
+    }
+
+    [Fact]
+    public void The_sessions_of_earlier_processes_make_room_for_new_ones()
+    {
+        Network.Start("b");
+        for (var process = 0; process < 2; process++)
+        {
+            Network.Start("a");
+            for (var i = 0; i < 200; i++)
+            {
+                A.Circuits.AddPeer($"peer-{i}", VirtualNode.AddressOf("b"));
+                A.Circuits.Send($"peer-{i}", i);
+            }
+            Pass(1);
+            A.Kill();
+            Pass(601);
+        }
+
+        Assert.Equal(400, Numbers.Count());
     }
 
     [Fact]

@@ -125,6 +125,34 @@ public sealed class StuckActorTests : TwoNodes
     }
 
     [Fact]
+    public void A_peer_that_answers_keeps_its_queue_beyond_the_grace_period_and_the_maximum_age()
+    {
+        StartWithSlowTarget("creto.circuit-breaker.fallback { grace-period = 10s, max-queue-time = 20s }");
+        var sent = 0;
+
+        Pass(60, () => A.Circuits.Send("b", sent++));
+        _handler.Free();
+
+        Network.PassUntil(() => _handler.Taken.Count == sent, Seconds(10));
+        Assert.Equal(Enumerable.Range(0, sent), _handler.Taken.Cast<int>());
+    }
+
+    [Fact]
+    public void The_queue_of_a_stuck_target_stays_within_the_memory_and_expires_when_its_node_dies()
+    {
+        StartWithSlowTarget("creto.circuit-breaker.fallback { max-total-bytes = 2MiB, max-queue-time = 20s }");
+        Send(0, 2);
+        Pass(12);
+
+        Pass(10, () => A.Circuits.Send("b", Block(10_000)));
+        Assert.InRange(Stats.QueuedBytes, 1 << 20, 2 << 20);
+        B.Kill();
+        Pass(21);
+
+        Assert.Equal(0, Stats.Queued);
+    }
+
+    [Fact]
     public void The_successor_of_a_stuck_process_gets_the_whole_backlog()
     {
         StayStuck(20, statusEvery: 1, messagesPerSecond: 2000);

@@ -12,8 +12,10 @@ namespace CretoAkka.Fallback;
 /// <param name="self">This node, which is never an alternative.</param>
 /// <param name="clock">The clock of this node.</param>
 /// <param name="bounds">The limits of each peer's queue.</param>
+/// <param name="isMember">Returns whether a peer is a member.</param>
 internal sealed class Alternatives(
-    IEnumerable<CircuitGate> gates, PeerId self, NodeClock clock, FallbackSettings bounds) : IStandIns
+    IEnumerable<CircuitGate> gates, PeerId self, NodeClock clock, FallbackSettings bounds, Func<PeerId, bool> isMember)
+    : IStandIns
 {
     // A message joins a stand-in's backlog after this fraction of max-queue-time, or after half of its expiry.
     private const int PatienceDivisor = 10;
@@ -35,17 +37,23 @@ internal sealed class Alternatives(
     /// <summary>Returns a ranking of the healthy peers that accept messages and have room in their queue.</summary>
     public Ranking ForAnswers() => new(gates, clock, MayAnswer, IsBusy);
 
+    /// <summary>Like <see cref="ForAnswers"/>, but only with the members.</summary>
+    public Ranking ForMembers() => new(gates, clock, gate => isMember(gate.Peer.Id) && MayAnswer(gate), IsBusy);
+
+    /// <summary>Returns whether only a member may answer for a peer. A learner may not have the data yet.</summary>
+    public bool NeedsMember(PeerId addressee) => isMember(addressee);
+
     /// <summary>Returns a ranking of the healthy peers that can relay a message and have room in their queue.</summary>
     public Ranking ForRelays() => new(gates, clock, gate => gate.Peer.HasSession && MayAnswer(gate), HasBacklog);
 
-    /// <summary>Returns whether any healthy peer accepts messages, even if its queue has no room just now.</summary>
-    public bool HasStandIn() => gates.Any(IsStandIn);
+    /// <inheritdoc/>
+    public bool HasStandIn(PeerId addressee) => StandInsOf(addressee).Any();
 
     /// <summary>Returns whether any healthy peer can relay messages, even if its queue has no room just now.</summary>
     public bool HasRelayingPeer() => gates.Any(gate => gate.Peer.HasSession && IsStandIn(gate));
 
-    /// <summary>Returns whether any healthy peer can take a message at once.</summary>
-    public bool HasStandInWithRoom() => gates.Any(gate => IsStandIn(gate) && !IsBusy(gate));
+    /// <inheritdoc/>
+    public bool HasStandInWithRoom(PeerId addressee) => StandInsOf(addressee).Any(gate => !IsBusy(gate));
 
     /// <summary>
     /// Returns whether to give a message to a stand-in now. That is final, so a message joins a backlog only when its
@@ -86,6 +94,9 @@ internal sealed class Alternatives(
     // The share includes messages in flight. On a long link they alone can fill it, although the queue is empty.
     public bool MayAnswer(CircuitGate gate) =>
         IsStandIn(gate) && !(gate.Peer.Channel.IsShareFull && HasBacklog(gate));
+
+    private IEnumerable<CircuitGate> StandInsOf(PeerId addressee) =>
+        gates.Where(gate => IsStandIn(gate) && (isMember(gate.Peer.Id) || !NeedsMember(addressee)));
 
     private bool IsBusy(CircuitGate gate) => HasBacklog(gate) || gate.Peer.Channel.OverfilledClasses != 0;
 

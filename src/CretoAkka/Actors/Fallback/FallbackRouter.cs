@@ -33,6 +33,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     private readonly HeldMessages _held;
     private readonly NodeClock _clock;
     private readonly Ranking _forAnswers;
+    private readonly Ranking _forMembers;
     private readonly Ranking _forRelays;
     private bool _hasStandIn;
     private IActorRef? _shutdown; // The flush that waits for the held messages to leave.
@@ -49,6 +50,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     {
         (_peers, _held, _clock) = (peers, held, clock);
         _forAnswers = peers.ForAnswers();
+        _forMembers = peers.ForMembers();
         _forRelays = peers.ForRelays();
         Receive<HeldMessage>(Route);
         Receive<Retry>(_ => DispatchHeld());
@@ -85,7 +87,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         if (_held.IsEmpty)
             _held.BeginGrace(message.Gate, _clock.Now);
         if (isFirst)
-            ChooseLimits();
+            ChooseLimits(message);
         // No peer can take the message now, so it is held. In two cases it goes back to the addressee's circuit
         // instead. First, it was to be relayed, but that circuit is closed (the addressee may be only suspected) and
         // can send it directly. Second, it cannot be held; the circuit then tells the sender why.
@@ -120,10 +122,10 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
 
     private void DispatchHeld()
     {
-        ChooseLimits();
+        ChooseLimits(entering: null);
         _held.Expire(_clock.Now);
-        DispatchHeld(_forAnswers, isRelay: false);
-        DispatchHeld(_forRelays, isRelay: true);
+        DispatchHeld(isRelay: false);
+        DispatchHeld(isRelay: true);
         CheckShutdown();
         ScheduleRetry();
     }
@@ -132,7 +134,8 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     // circuits are the last chance.
     private void CheckShutdown()
     {
-        if (_shutdown is null || (_held.AwaitsStandIn && _hasStandIn) || (!_held.IsEmpty && _peers.HasRelayingPeer()))
+        if (_shutdown is null || (_held.AwaitsStandIn && _hasStandIn)
+            || (_held.Peek(isRelay: true) is not null && _peers.HasRelayingPeer()))
             return;
         _held.ForReturningPeers(_clock.Now).ForEach(ReturnToCircuit);
         _held.End(_clock.Now);
@@ -142,20 +145,21 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
 
     // Dispatches held messages to a healthy peer. The batch is limited, so that the peer's queue keeps room for its own
     // messages.
-    private void DispatchHeld(Ranking ranking, bool isRelay)
+    private void DispatchHeld(bool isRelay)
     {
-        if (_held.IsEmpty)
-            return;
-        var candidates = ranking.Best();
+        var candidates = new Dictionary<Ranking, IEnumerable<CircuitGate>>();
         var minQueuedBytes = _held.Stats.QueuedBytes - _peers.RoomInBytes;
         for (var i = 0; i < _peers.Room && _held.Stats.QueuedBytes > minQueuedBytes; i++)
         {
             if (_held.Peek(isRelay) is not { } next
-                || Recipient(next.Item, candidates, _clock.Now - next.EnqueuedAt) is not { } recipient
+                || Recipient(next.Item, Best(RankingFor(next.Item)), _clock.Now - next.EnqueuedAt) is not { } recipient
                 || !_held.TryDequeue(isRelay, _clock.Now, out var message))
                 return;
             Dispatch(message, recipient, isAnswered: true);
         }
+
+        IEnumerable<CircuitGate> Best(Ranking ranking) =>
+            candidates.GetValueOrDefault(ranking) ?? (candidates[ranking] = ranking.Best());
     }
 
     // Returns the addressee if it is healthy again, otherwise the healthiest other peer that should take the message.
@@ -166,7 +170,8 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
             ? held.Gate
             : candidates.FirstOrDefault(standIn => _peers.ShouldTake(standIn, held.Message.Traits!, waited));
 
-    private Ranking RankingFor(HeldMessage held) => held.Relayed is null ? _forAnswers : _forRelays;
+    private Ranking RankingFor(HeldMessage held) =>
+        held.Relayed is not null ? _forRelays : _peers.NeedsMember(held.Gate.Peer.Id) ? _forMembers : _forAnswers;
 
     // If all messages for a peer wait here, it gets none that it could confirm, and stays cut off. But it may really
     // hang, and the message would then be lost. So it gets few, and only those that no other peer can take.
@@ -174,10 +179,11 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     private void SendProbe(CircuitGate gate)
     {
         var next = new NextProbeAllowed(gate);
-        if (Timers.IsTimerActive(next) || _peers.HasRelayingPeer())
+        var hasStandIn = _peers.HasStandIn(gate.Peer.Id);
+        if (Timers.IsTimerActive(next) || (hasStandIn && _peers.HasRelayingPeer()))
             return;
         _held.Expire(_clock.Now);
-        var job = _peers.HasStandIn() ? null : _held.FirstFor(gate, isRelay: false);
+        var job = hasStandIn ? null : _held.FirstFor(gate, isRelay: false);
         if ((job ?? _held.FirstFor(gate, isRelay: true)) is not { } probe)
             return;
         ReturnToCircuit(probe);
@@ -185,16 +191,18 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
             Timers.StartSingleTimer(next, next, ProbeInterval);
     }
 
-    private void ChooseLimits()
+    // The messages leave in order, so the next one decides whether the queue can move.
+    private void ChooseLimits(HeldMessage? entering)
     {
-        _hasStandIn = _peers.HasStandIn();
+        var next = _held.Peek(isRelay: false)?.Item ?? entering ?? _held.Peek(isRelay: true)?.Item;
+        _hasStandIn = next is not null && _peers.HasStandIn(next.Gate.Peer.Id);
         _held.ChooseLimits(_hasStandIn, _clock.Now);
     }
 
     private void ScheduleRetry()
     {
         var delay = _shutdown is not null || (_hasStandIn && _held.AwaitsStandIn) ? RoomInterval
-            : _forAnswers.WasReused || _forRelays.WasReused ? Ranking.MaxAge
+            : _forAnswers.WasReused || _forMembers.WasReused || _forRelays.WasReused ? Ranking.MaxAge
             : Interval;
         if (_held.IsEmpty && _shutdown is null)
             Timers.Cancel(Retry.Instance);

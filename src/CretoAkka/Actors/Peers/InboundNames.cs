@@ -8,9 +8,9 @@ namespace CretoAkka.Peers;
 /// <summary>Decides which peer a session message comes from. Thread-safe.</summary>
 /// <remarks>
 /// One node must be one peer, and two nodes must be two, because each peer has one session in each direction. Usually
-/// the name in the message is enough. But the application may have added a node under another name, and nodes without
-/// <c>creto.node</c> may share the name of their actor system. Then the address decides. When messages are
-/// authenticated, only the name is used, because the name is signed and the address is not.
+/// the name in the message is enough. But the application may have added a node under another name, clients may share a
+/// name, and so may nodes without <c>creto.node</c>. Then the address decides. When messages are authenticated, only
+/// the name is used, because the name is signed and the address is not.
 /// </remarks>
 internal sealed class InboundNames(PeerTable peers, NodeContext node)
 {
@@ -31,9 +31,9 @@ internal sealed class InboundNames(PeerTable peers, NodeContext node)
         if (peers.Find(peer)?.Peer is not { } known)
             return peer;
         if (message is SessionProtocol.Hello hello)
-            known.OnHello(new(address, hello.IsUnnamed, hello.KeepAlive, hello.Cluster));
+            known.OnHello(new(hello.From, address, hello.IsUnnamed, hello.KeepAlive, hello.Cluster));
         else
-            known.OnSessionContinued(address);
+            known.OnSessionContinued(message.From, address);
         return peer;
     }
 
@@ -46,13 +46,26 @@ internal sealed class InboundNames(PeerTable peers, NodeContext node)
         if (AddedAt(address, name) is { } added)
             return added;
         var holder = isOwnName ? null : peers.Find(name)?.Peer;
-        if (name != address.System || holder?.Origin?.Address == address)
+        if (holder?.Origin?.Address == address || (holder is { TakesMessages: true } && name != address.System))
             return name;
         var own = ByAddress(address, name);
+        if (name != address.System)
+            return peers.Find(own)?.Peer.Origin?.Name == name || IsOfOtherClient(holder, message) ? own : name;
         if (isOwnName || peers.Find(own) is not null)
             return own;
-        return holder is not null && IsTaken(holder, address, message) ? own : name;
+        return holder is not null && (IsTaken(holder, address, message) || IsOfOtherClient(holder, message))
+            ? own
+            : name;
     }
+
+    // The pods of one client often share their settings, and under one name they would get each other's replies. A new
+    // session takes the name only from a client that has gone, as after a restart at another address.
+    private bool IsOfOtherClient(Peer? holder, SessionProtocol.IInbound message) =>
+        holder is { TakesMessages: false, Role.IsHeld: false, Origin.Address.Host: not null }
+        && !peers.IsMember(holder.Id)
+        && (message is not SessionProtocol.Hello
+            || holder.Liveness.HeardAt is null
+            || !holder.IsSilent(node.Settings.Session.KeepAlive, node.Clock.Now));
 
     // Returns whether a name belongs to another node than the sender, and the sender may well have the same. The first
     // unnamed node keeps its name. Only a hello says that its sender is unnamed, so a frame follows the latest hello.

@@ -173,7 +173,8 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     }
 
     /// <summary>Records the sender of a session that goes on without a hello, after the peer was removed.</summary>
-    public void OnSessionContinued(Address? address) => _origin ??= new(address, IsUnnamed: false, KeepAlive: default);
+    public void OnSessionContinued(string name, Address? address) =>
+        _origin ??= new(name, address, IsUnnamed: false, KeepAlive: default);
 
     /// <summary>Records that the application reports the outcome of its own call.</summary>
     public void OnReported()
@@ -236,9 +237,10 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
 }
 
 /// <summary>What a node has said about itself in a hello. Nothing of it is proven.</summary>
+/// <param name="Name">The name that the node gives itself.</param>
 /// <param name="Address">The address that the hello came from.</param>
 /// <param name="IsUnnamed">Whether other nodes may use the same name.</param>
 /// <param name="KeepAlive">How often the node checks an idle session.</param>
 /// <param name="Cluster">The node in its Akka.Cluster, if it follows one.</param>
 internal sealed record PeerOrigin(
-    Address? Address, bool IsUnnamed, TimeSpan KeepAlive, ClusterIdentity? Cluster = null);
+    string Name, Address? Address, bool IsUnnamed, TimeSpan KeepAlive, ClusterIdentity? Cluster = null);

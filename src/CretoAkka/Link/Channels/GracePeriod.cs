@@ -93,7 +93,9 @@ internal sealed class GracePeriod(FallbackSettings limits, TimeSpan began, TimeS
         _return = (sign, _return) switch
         {
             (SignOfLife.None, _) or (SignOfLife.AfterFailedSession, not null) => _return,
-            (SignOfLife.WhileCallsFail, _) when limits.DrainRate > 0 || FullLength == TimeSpan.Zero => _return,
+            (SignOfLife.WhileCallsFail or SignOfLife.WhileTargetIsStuck, _)
+                when limits.DrainRate > 0 || FullLength == TimeSpan.Zero => _return,
+            (SignOfLife.WhileTargetIsStuck, _) => new(Since: TimeSpan.Zero, now, now),
             (SignOfLife.ThroughCarrier or SignOfLife.WhileCallsFail, { } back) when now < back.PauseEnds =>
                 new(back.Since, now, now),
             (not SignOfLife.NewProcess, { } back) when IsBack(now) => back with { LastSign = now },
@@ -128,6 +130,9 @@ internal enum SignOfLife
 
     /// <summary>The session has got an answer, and only the application's calls or reports fail.</summary>
     WhileCallsFail,
+
+    /// <summary>The peer answers, and only its target takes no message. The whole queue is spared.</summary>
+    WhileTargetIsStuck,
 
     /// <summary>The peer was silent, or its target was stuck, and now goes on.</summary>
     AfterPause,

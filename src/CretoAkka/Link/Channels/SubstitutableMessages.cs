@@ -58,7 +58,7 @@ internal sealed class SubstitutableMessages(Peer peer, NodeContext node, Outboun
         if (!Times.IsDue(NextDue, now))
             return [];
         _nextRemoval = now + Interval;
-        if (!node.StandIns.HasStandIn())
+        if (!node.StandIns.HasStandIn(peer.Id))
             return [];
         List<Send> taken = [];
         foreach (var (message, traits) in _classes.SelectMany(static waiting => waiting))

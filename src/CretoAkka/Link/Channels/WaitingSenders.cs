@@ -88,7 +88,7 @@ internal sealed class WaitingSenders(
         var isClosed = view.Circuit.AdmitsFreely;
         if (!_patience.TryBeginScan(isClosed, now))
             return;
-        var mayGoElsewhere = isClosed ? _patience.ExpectsTrip(now) : node.StandIns.HasStandIn();
+        var mayGoElsewhere = isClosed ? _patience.ExpectsTrip(now) : node.StandIns.HasStandIn(view.Peer.Id);
         var stuck = _classes.SelectMany(static waiters => waiters).Where(
             waiter => !waiter.Message.Request!.IsOver && !(mayGoElsewhere && waiter.Message.Traits!.Substitutable));
         if (!stuck.Any(waiter => _patience.IsOver(waiter.Since, now)))

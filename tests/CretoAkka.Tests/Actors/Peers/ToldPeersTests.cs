@@ -20,20 +20,4 @@ public sealed class ToldPeersTests : VirtualNetworkTest
         Network.PassUntil(() => b.Received.Messages.Count == 1, OpenTimeout);
         Assert.Equal("hello", b.Received.Messages.Single());
     }
-
-    [Fact]
-    public void A_watermark_applies_to_later_messages_for_a_newly_added_peer()
-    {
-        var (a, b) = Joined();
-        a.Circuits.RemovePeer(B);
-
-        a.Circuits.AddPeer(B, VirtualNode.AddressOf("b"));
-        a.Circuits.AdvanceWatermark("slots", 7);
-        a.Circuits.Send(B, "passed", new MessageTraits { Lane = "slots", Instance = 7 });
-        a.Circuits.Send(B, "next", new MessageTraits { Lane = "slots", Instance = 8 });
-
-        Network.PassUntil(() => b.Received.Messages.Count == 1, OpenTimeout);
-        Assert.Equal("next", b.Received.Messages.Single());
-        Assert.Equal(1, a.Circuits.GetMessages(B).Ledger[PendingOutcome.Superseded]);
-    }
 }

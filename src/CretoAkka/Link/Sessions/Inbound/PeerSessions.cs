@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
+using CretoAkka.Core;
+using CretoAkka.Core.Queues;
 
 namespace CretoAkka.Sessions.Inbound;
 
@@ -9,15 +11,20 @@ namespace CretoAkka.Sessions.Inbound;
 /// </summary>
 internal sealed class PeerSessions
 {
-    /// <summary>The most sessions that are kept beside the active one.</summary>
-    public const int MaxDisplaced = 7;
+    /// <summary>
+    /// The most sessions that are kept beside the active one. Further ones are refused: if an older one had to end, its
+    /// sender would repeat messages that have arrived.
+    /// </summary>
+    public const int MaxDisplaced = 255;
 
     private const int MaxEnded = 16;
 
-    // A process may open several sessions at once. And the carrier of a detour sees signed hellos, and must not be able
+    // A process may open many sessions at once. And the carrier of a detour sees signed hellos, and must not be able
     // to crowd out the real one by replaying them.
-    private const int MaxProposals = 64;
+    private const int MaxProposals = 256;
 
+    private readonly PeerId _peer;
+    private readonly NodeContext _node;
     private readonly string? _provenName;
     private readonly ConcurrentDictionary<(string? ProvenName, ulong Nonce), SessionRecord> _index;
 
@@ -31,7 +38,7 @@ internal sealed class PeerSessions
     public PeerSessions(
         PeerId peer, NodeContext node, ConcurrentDictionary<(string? ProvenName, ulong Nonce), SessionRecord> index)
     {
-        _index = index;
+        (_peer, _node, _index) = (peer, node, index);
         Handshake = node.Authentication.Authenticator is { } by ? new(by, peer, node, this) : null;
         _provenName = Handshake is null ? null : peer.Value;
     }
@@ -53,6 +60,12 @@ internal sealed class PeerSessions
     /// <summary>The number at which the deliveries of a new inbox begin.</summary>
     public long FirstDelivery { get; private set; } = 1;
 
+    /// <summary>The number of sessions that have begun and not ended, when the active one last changed.</summary>
+    public int Count { get; private set; }
+
+    // After this time, a sender has given up the messages that it could repeat. Its own limit may be the default.
+    private TimeSpan Retention => 2 * Times.Max(_node.Settings.Fallback.MaxQueueTime, QueuePolicy.Default.MaxAge);
+
     public bool IsActive(ulong nonce) => Active?.Nonce == nonce;
 
     public bool HasEnded(ulong nonce) => _index.GetValueOrDefault((_provenName, nonce))?.State == SessionState.Ended;
@@ -62,9 +75,16 @@ internal sealed class PeerSessions
         : _index.TryGetValue((_provenName, nonce), out var session) && session.State != SessionState.Ended ? session
         : null;
 
-    /// <summary>Adds the session of a hello, unless it is known.</summary>
+    /// <summary>Adds the session of a hello, unless it is known or there are too many.</summary>
     public void Propose(ulong nonce, long process, AgreedKeys? proof = null, string alias = "")
     {
+        var now = _node.Clock.Now;
+        _records.FindAll(old => old.State == SessionState.Displaced && now - old.Since > Retention).ForEach(End);
+        if (CountBegun() > MaxDisplaced)
+        {
+            _node.MessageLog.TooManySessions(_peer, MaxDisplaced + 1);
+            return;
+        }
         var session = new SessionRecord(nonce, process, this) { Proof = proof, Alias = alias };
         if (!_index.TryAdd((_provenName, nonce), session))
             return;
@@ -88,7 +108,7 @@ internal sealed class PeerSessions
         _records.FindAll(
             other => other.State == SessionState.Displaced && (other.HasCircuitOf(session) || other.Inbox is null))
             .ForEach(End);
-        Oldest(SessionState.Displaced, keep: MaxDisplaced).ForEach(End);
+        Count = CountBegun();
         Forget(Oldest(SessionState.Ended, keep: MaxEnded).Contains);
     }
 
@@ -128,6 +148,9 @@ internal sealed class PeerSessions
         }
     }
 
+    private int CountBegun() =>
+        _records.Count(session => session.State is SessionState.Active or SessionState.Displaced);
+
     private List<SessionRecord> Oldest(SessionState state, int keep) =>
         [.. _records.Where(session => session.State == state).SkipLast(keep)];
 
@@ -137,6 +160,7 @@ internal sealed class PeerSessions
         _records.Add(session);
         session.Owner = this;
         session.State = state;
+        session.Since = _node.Clock.Now;
     }
 
     private void End(SessionRecord session)

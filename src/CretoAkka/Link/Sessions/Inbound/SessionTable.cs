@@ -94,6 +94,9 @@ internal sealed class SessionRecord(ulong nonce, long process, PeerSessions owne
 
     public SessionState State { get; set; }
 
+    /// <summary>When the session entered its <see cref="State"/>.</summary>
+    public TimeSpan Since { get; set; }
+
     /// <summary>
     /// The name under which the sender has added this node, if that is not its own name. Empty with keys, and if the
     /// sender is too old to say.
