@@ -18,8 +18,19 @@ internal sealed class LocalWatcher(ActorPath path, Action<IActorRef> onEnded) : 
     {
         if (actor is DirectActorRef || actor is not IInternalActorRef { IsLocal: true } local)
             return false;
-        local.SendSystemMessage(new Watch(local, this));
+        Watch(local);
         return true;
+    }
+
+    /// <summary>Starts watching a reference of this process.</summary>
+    public void Watch(IInternalActorRef actor) => actor.SendSystemMessage(new Watch(actor, this));
+
+    /// <summary>Returns whether an <c>Ask</c> has ended. If so, it answers a watch on the calling thread.</summary>
+    public static bool HasEnded(IActorRef ask)
+    {
+        var hasEnded = false;
+        new LocalWatcher(ask.Path / "check", _ => hasEnded = true).TryWatch(ask);
+        return hasEnded;
     }
 
     /// <summary>Ends the watch of an actor.</summary>

@@ -32,8 +32,6 @@ internal abstract class StandInRef(ActorPath path, IActorRef first)
     /// <inheritdoc/>
     public override void SendSystemMessage(ISystemMessage message)
     {
-        if (message is Watch)
-            OnWatched();
         var actor = (IInternalActorRef)Actor;
         actor.SendSystemMessage(message switch
         {
@@ -41,10 +39,14 @@ internal abstract class StandInRef(ActorPath path, IActorRef first)
             Unwatch unwatch => new Unwatch(actor, new Watcher(unwatch.Watcher, this)),
             _ => message,
         });
+        if (message is Watch begun)
+            OnWatchChanged(begun.Watcher, isOn: true);
+        else if (message is Unwatch ended)
+            OnWatchChanged(ended.Watcher, isOn: false);
     }
 
-    /// <summary>Called when somebody begins to watch this reference.</summary>
-    protected virtual void OnWatched()
+    /// <summary>Called when somebody begins or ceases to watch this reference.</summary>
+    protected virtual void OnWatchChanged(IInternalActorRef watcher, bool isOn)
     {
     }
 

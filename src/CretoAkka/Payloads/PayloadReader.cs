@@ -71,6 +71,8 @@ internal sealed class PayloadReader(ExtendedActorSystem system, MessageFormats f
             return ReadSuccess(payload.Data, depth + 1, out refusal);
         if (payload.Manifest == RefusedReply.Manifest)
             return new RefusedReply(ReadText(payload)).Shortened();
+        if (payload.Manifest == WatchNotice.Manifest && depth == 0)
+            return new WatchNotice(HasEnded: payload.Data.Span is [1]);
         if (trustsPeers)
             formats.RegisterByName(payload.Manifest);
         if (formats.Json.Types.Find(payload.Manifest, out refusal) is not { } type)

@@ -32,6 +32,9 @@ internal sealed record Route(IActorRef? Origin, ulong To = 0)
     /// </summary>
     public bool IsDirectAsk { get; init; }
 
+    /// <summary>The process of the <c>Sender</c> to which the message was told. 0 if it is for any process.</summary>
+    public long Process { get; init; }
+
     /// <summary>The path of the recipient on the peer's node, if the application has named one.</summary>
     public string? ToPath { get; init; }
 

@@ -5,10 +5,8 @@ namespace CretoAkka.Delivery.Tests.Replies;
 
 public sealed class WatchTests : TwoNodes
 {
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Watching_a_sender_warns_once_and_ends_only_with_the_removal_of_its_peer(bool isTarget)
+    [Fact]
+    public void Watching_a_target_warns_once_and_ends_only_with_the_removal_of_its_peer()
     {
         Network.Start("a");
         Network.Start("b", replica: node => Act.On((message, context) =>
@@ -21,7 +19,7 @@ public sealed class WatchTests : TwoNodes
         Network.Introduce();
         for (var i = 0; i < 2; i++)
         {
-            A.Circuits.GetActor("b").Tell("ready", isTarget ? A.Replica : A.System.ActorOf(Act.Echo));
+            A.Circuits.GetActor("b").Tell("ready", A.Replica);
             Pass(70);
         }
 

@@ -15,9 +15,6 @@ internal static class Difference
     /// <summary>No program watches or stops an actor of another node.</summary>
     public const string Watch = "`Watch` and `GracefulStop`";
 
-    /// <summary>No program sends while its actor system terminates.</summary>
-    public const string LastWords = "A message from `PostStop` while the actor system terminates";
-
     /// <summary>Over circuits, <see cref="PeerCircuits.PeerOf"/> names the sender's node.</summary>
     public const string SenderPath = "`Sender.Path`";
 
@@ -50,7 +47,7 @@ internal static class Difference
 
     public static IReadOnlyList<string> All { get; } =
     [
-        DirectAsk, Restart, Watch, LastWords, SenderPath, ForwardedReply, BlockedReply, SeveralPeers, MessageTypes,
-        Hashing, ThirdNode, ClusterWatch, Nat,
+        DirectAsk, Restart, Watch, SenderPath, ForwardedReply, BlockedReply, SeveralPeers, MessageTypes, Hashing,
+        ThirdNode, ClusterWatch, Nat,
     ];
 }

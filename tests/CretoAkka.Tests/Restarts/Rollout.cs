@@ -13,12 +13,17 @@ internal sealed class Rollout(RolloutPlan plan) : IDisposable
     private readonly VirtualNetwork _network = new() { Seed = plan.Seed, Hocon = plan.Hocon };
     private readonly List<string> _warnings = [];
     private readonly Random _random = new(plan.Seed);
+    private readonly List<VirtualNode> _authors = [];
     private string? _away;
     private double _due;
 
     public int Jobs { get; private set; }
 
     public List<int> Handled { get; } = [];
+
+    /// <summary>The jobs that were not handled, and the answers that a process lacks although it still runs.</summary>
+    public IEnumerable<int> Missing => _authors
+        .SelectMany((author, index) => author.IsDead ? (int[])[index + 1] : [index + 1, -index - 1]).Except(Handled);
 
     public IEnumerable<string> Warnings => _warnings.Concat(Running.SelectMany(node => node.Warnings));
 
@@ -33,7 +38,7 @@ internal sealed class Rollout(RolloutPlan plan) : IDisposable
         _network.Pass(Seconds(2), SendJobs);
         foreach (var name in plan.Names)
             Restart(name);
-        for (var second = 0; second < 60 && Handled.Count < 2 * Jobs; second++)
+        for (var second = 0; second < 60 && Missing.Any(); second++)
             _network.Pass(Seconds(1));
         _network.Pass(Seconds(2)); // A duplicate would come now.
     }
@@ -84,7 +89,10 @@ internal sealed class Rollout(RolloutPlan plan) : IDisposable
             var receivers = _away is null || _random.Next(10) == 0 ? plan.Names : [_away];
             foreach (var node in Running)
             foreach (var to in receivers.Where(name => name != node.Name))
+            {
+                _authors.Add(node);
                 node.Circuits.Send(to, ++Jobs, TraitsOf(Jobs));
+            }
         }
     }
 

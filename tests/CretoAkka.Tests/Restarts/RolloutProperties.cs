@@ -17,7 +17,7 @@ public sealed class RolloutProperties
         rollout.Run();
 
         var distinct = rollout.Handled.Distinct().Count();
-        var (lost, repeated) = ((2 * rollout.Jobs) - distinct, rollout.Handled.Count - distinct);
+        var (lost, repeated) = (rollout.Missing.Count(), rollout.Handled.Count - distinct);
         Assert.True(
             rollout.Jobs > 0 && (lost, repeated) == (0, 0),
             $"{lost} lost and {repeated} repeated in {plan}\n{string.Join('\n', rollout.Warnings)}");

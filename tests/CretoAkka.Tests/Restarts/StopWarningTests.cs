@@ -55,7 +55,7 @@ public sealed class StopWarningTests
         ended.Set();
         await stop;
 
-        Assert.Contains("comes too late", Assert.Single(Drops(system)), StringComparison.Ordinal);
+        Assert.Contains("dropped 1 ", Assert.Single(Drops(system)), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -3,6 +3,7 @@ using CretoAkka.Channels;
 using CretoAkka.Channels.Shutdown;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
+using CretoAkka.References;
 using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;
 
@@ -43,6 +44,7 @@ internal sealed class RemovedCircuit(
             case Send m:
                 var refusal = Refuse(m.Payload, m.Traits);
                 m.Request?.Refuse(refusal.Reason);
+                AskFailures.FailDirectAsk(peer, m.Route, refusal.Reason);
                 Reply(m.Receipt, refusal);
                 break;
             case Relay m:

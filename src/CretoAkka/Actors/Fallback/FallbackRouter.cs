@@ -237,7 +237,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
             traits = traits with { SupersedeKey = $"{addressee.Value}\n{key}" };
         var redirected = new Send(best, held.Relayed ?? message.Payload, traits)
         {
-            Route = message.Route,
+            Route = message.Route is { Process: not 0 } route ? route with { Process = 0 } : message.Route,
             SerializeOnce = message.SerializeOnce,
         };
         Context.Parent.Tell(redirected, held.Sender);

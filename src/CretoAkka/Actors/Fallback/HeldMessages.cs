@@ -6,6 +6,7 @@ using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
 using CretoAkka.Queues;
+using CretoAkka.References;
 using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;
 
@@ -213,6 +214,7 @@ internal sealed class HeldMessages
         var message = held.Message;
         if (ended.IsLostBy(outcome))
             held.Gate.Peer.Counters.IncrementLost();
+        AskFailures.OnGivenUp(message.Route, DropReporter.WhyNotForwarded(outcome));
         if (ReferenceEquals(held, _entering))
             _enteringEnded = outcome;
         else if (message.Receipt && held.Sender.AcceptsSeveralReplies())

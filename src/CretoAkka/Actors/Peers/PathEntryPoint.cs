@@ -29,7 +29,7 @@ internal sealed class PathEntryPoint(PeerTable peers, NodeContext node, bool isP
             return null;
         var found = token == 0
             ? PeerRef.At(gate, node.Codec, node.MessageLog, path)
-            : PeerRef.SenderOf(gate, node.Codec, node.MessageLog, token, isAsk, isProven: false);
+            : PeerRef.SenderOf(gate, node.Codec, node.MessageLog, new(0, token, 0, 0, isAsk), isProven: false);
         // Without the UID, the refusing reference does not equal GetActor(peer), and so cannot pose as its sender.
         return isProtected
             ? new RefusingRef(gate.Peer, found.Path.WithUid(0), message => Refuse(peer, message, found))

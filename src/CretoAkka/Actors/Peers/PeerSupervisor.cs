@@ -9,6 +9,7 @@ using CretoAkka.Configuration;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
 using CretoAkka.Quorums;
+using CretoAkka.References;
 using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;
 using static CretoAkka.Peers.PeerProtocol;
@@ -72,6 +73,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         Receive<ShutdownFlush.Begin>(Flush);
         Receive<ShutdownFlush.Done>(done => Sender.Tell(done)); // From the router, behind the messages it passed on.
         Receive<CircuitActor.WithoutAddress>(Return);
+        Receive<SenderEnded>(ended => Sender.Tell(ended with { HasReturned = true }));
         Receive<Broadcast>(m => commands.Broadcast(m.Payload, m.Traits, Route.Of(Sender)));
         Receive<AdvanceWatermark>(peers.AdvanceWatermark);
         Receive<ChannelProtocol.RelayToPeer>(m => peers.Find(m.Message.Addressee)?.Peer.Actor.Tell(m));
@@ -134,8 +136,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         _late.OnSupervisorStopped(Context.Parent);
         _late.Listen((ExtendedActorSystem)Context.System); // In case there was no flush.
         _peers.EndMessages();
-        _node.MessageLog.AtStop.OnFlushOver();
-        _node.MessageLog.AtStop.LogIfUnflushed();
+        _node.MessageLog.AtStop.Log(); // Now, because another actor may never stop.
         _node.MessageLog.Flush();
     }
 

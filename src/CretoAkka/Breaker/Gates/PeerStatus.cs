@@ -52,4 +52,7 @@ internal interface IReplyTargets
 
     /// <summary>Returns whether a token stands for a known sender that is not an <c>Ask</c>.</summary>
     bool IsActor(ulong token);
+
+    /// <summary>Records that a process of the peer watches a sender. Returns false if the token is unknown.</summary>
+    bool TryWatch(ulong token, long process);
 }

@@ -1,11 +1,12 @@
 using Akka.Actor;
+using CretoAkka.AkkaInternals;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.References;
 
-/// <summary>Fails an <c>Ask</c> whose request or reply was refused, so that it need not wait for its timeout.</summary>
+/// <summary>Fails an <c>Ask</c> whose request or reply will not arrive, so that it need not wait.</summary>
 /// <remarks>
 /// Akka's tail-chopping router ends the process if an <c>Ask</c> fails with anything but a timeout or a cancellation.
 /// So only a direct <c>Ask</c> may get another exception from this library.
@@ -31,11 +32,12 @@ internal static class AskFailures
     }
 
     /// <summary>Fails the <c>Ask</c> of a refused message, if it was called on the peer's reference.</summary>
-    public static void FailDirectAsk(PeerId peer, Route? route, string reason)
-    {
-        if (route is { IsDirectAsk: true, Origin: { } ask })
-            ask.Tell(new Status.Failure(new MessageRefusedException(peer, reason)), ActorRefs.NoSender);
-    }
+    public static void FailDirectAsk(PeerId peer, Route? route, string reason) =>
+        WaitingAskOf(route)?.Tell(new Status.Failure(new MessageRefusedException(peer, reason)), ActorRefs.NoSender);
+
+    /// <summary>Fails a direct <c>Ask</c> whose request is given up. The peer may have got it all the same.</summary>
+    public static void OnGivenUp(Route? route, string reason) =>
+        WaitingAskOf(route)?.Tell(new Status.Failure(new AskTimeoutException(reason)), ActorRefs.NoSender);
 
     /// <summary>Returns what the recipient gets for a message of a peer.</summary>
     /// <remarks>
@@ -50,6 +52,9 @@ internal static class AskFailures
             new Status.Failure(new AskTimeoutException(text)),
         _ => reply,
     };
+
+    private static IActorRef? WaitingAskOf(Route? route) =>
+        route is { IsDirectAsk: true, Origin: { } ask } && !LocalWatcher.HasEnded(ask) ? ask : null;
 
     // Another node may not run this library, and could then not read its exception.
     private static Status.Failure Failure(ReplyRefusedException refused, IActorRef recipient) =>

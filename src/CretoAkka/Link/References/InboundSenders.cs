@@ -17,11 +17,23 @@ internal sealed class InboundSenders(
     ICircuitView view, PayloadCodec codec, MessageLog log, Func<Peer, IEnumerable<ICircuitView>> siblingsOf,
     bool isProven)
 {
-    private readonly IActorRef _target =
-        isProven ? PeerRef.SenderOf(view, codec, log, 0, isAsk: false, isProven) : PeerRef.Of(view, codec);
+    private IActorRef? _target;
 
     // The last envelope is cached: an actor often sends many messages of one type.
     private (string? Enveloped, RouteEnvelope Envelope, string Manifest, IActorRef? Sender) _last;
+
+    /// <summary>The session of the messages that are opened from now on.</summary>
+    public SenderSession? Session
+    {
+        get;
+        set
+        {
+            if (field != value)
+                (field, _target, _last) = (value, null, default);
+        }
+    }
+
+    private IActorRef Target => _target ??= PeerRef.SenderOf(view, codec, log, default, isProven, Session);
 
     /// <summary>Takes a message out of its envelope, if it has one.</summary>
     /// <returns>
@@ -30,18 +42,18 @@ internal sealed class InboundSenders(
     public (Payload Payload, IActorRef Sender, ulong To) Open(in Payload payload)
     {
         if (payload.Serializer != RouteEnvelope.Number)
-            return (payload, _target, 0);
+            return (payload, Target, 0);
         if (payload.Manifest != _last.Enveloped)
         {
             if (RouteEnvelope.Read(payload.Manifest) is not var (read, manifest))
-                return (payload, _target, 0); // Malformed. No serializer has the envelope's ID, so it is refused later.
+                return (payload, Target, 0); // Malformed. No serializer has the envelope's ID, so it is refused later.
             _last = (payload.Manifest, read, manifest, null);
         }
         var envelope = _last.Envelope;
         var sender = envelope.From == 0 || envelope.FromPath == TargetHashOf(view.Peer)
-            ? _target
+            ? Target
             : SiblingAt(envelope.FromPath)
-                ?? (_last.Sender ??= PeerRef.SenderOf(view, codec, log, envelope.From, envelope.IsAsk, isProven));
+                ?? (_last.Sender ??= PeerRef.SenderOf(view, codec, log, envelope, isProven, Session));
         return (payload with { Serializer = envelope.Serializer, Manifest = _last.Manifest }, sender, envelope.To);
     }
 
@@ -51,7 +63,7 @@ internal sealed class InboundSenders(
         foreach (var sibling in isProven ? [] : siblingsOf(view.Peer))
         {
             if (sibling.Peer.HasSession && TargetHashOf(sibling.Peer) == pathHash)
-                return PeerRef.Of(sibling, codec);
+                return PeerRef.SenderOf(sibling, codec, log, default, isProven: false, Session);
         }
         return null;
     }

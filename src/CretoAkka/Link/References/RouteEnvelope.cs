@@ -34,6 +34,9 @@ internal readonly record struct RouteEnvelope(int Serializer, ulong From, ulong 
     // without padding.
     private const int Bytes = 30;
 
+    /// <summary>Whether the sender's node can report the end of the sender, see <see cref="WatchNotice"/>.</summary>
+    public bool CanBeWatched { get; init; }
+
     /// <summary>Returns how many bytes the envelope of a route may add to a message.</summary>
     public static int SizeFor(Route? route) => route is null ? 0 : Characters;
 
@@ -65,7 +68,7 @@ internal readonly record struct RouteEnvelope(int Serializer, ulong From, ulong 
         BinaryPrimitives.WriteUInt64LittleEndian(bytes[8..], FromPath);
         BinaryPrimitives.WriteUInt64LittleEndian(bytes[16..], To);
         BinaryPrimitives.WriteInt32LittleEndian(bytes[24..], Serializer);
-        BinaryPrimitives.WriteUInt16LittleEndian(bytes[28..], IsAsk ? (ushort)1 : (ushort)0);
+        BinaryPrimitives.WriteUInt16LittleEndian(bytes[28..], (ushort)((IsAsk ? 1 : 0) | (CanBeWatched ? 2 : 0)));
         Span<char> text = stackalloc char[Characters];
         Base64Url.EncodeToChars(bytes, text);
         return string.Concat(text, manifest);
@@ -88,7 +91,10 @@ internal readonly record struct RouteEnvelope(int Serializer, ulong From, ulong 
             BinaryPrimitives.ReadUInt64LittleEndian(bytes),
             BinaryPrimitives.ReadUInt64LittleEndian(bytes[8..]),
             BinaryPrimitives.ReadUInt64LittleEndian(bytes[16..]),
-            (bytes[28] & 1) != 0);
+            (bytes[28] & 1) != 0)
+        {
+            CanBeWatched = (bytes[28] & 2) != 0,
+        };
         return (envelope, manifest[Characters..]);
     }
 }
@@ -112,6 +118,9 @@ internal sealed record RoutedMessage : Outgoing
 
     /// <summary>The path in the message's <see cref="PathHeader"/>. Null if it has none.</summary>
     public string? Path { get; init; }
+
+    /// <summary>The latest process of the peer that was known when the message was queued.</summary>
+    public long LatestProcess { get; set; }
 
     private (int Serializer, string Manifest) Header { get; }
 

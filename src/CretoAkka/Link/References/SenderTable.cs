@@ -37,6 +37,7 @@ internal sealed class SenderTable : IReplyTargets
     private readonly LinkedList<Entry> _unwatched = [];
     private readonly LocalWatcher _watcher;
     private readonly Func<ulong> _nextToken;
+    private readonly Peer _peer;
 
     /// <summary>Creates an empty table.</summary>
     /// <param name="peer">
@@ -46,7 +47,7 @@ internal sealed class SenderTable : IReplyTargets
     /// <param name="nextToken">Returns a number that no peer can guess.</param>
     public SenderTable(Peer peer, Func<ulong> nextToken)
     {
-        _nextToken = nextToken;
+        (_peer, _nextToken) = (peer, nextToken);
         _watcher = new(peer.Actor.Path / "senders", sender => OnEnded(peer, sender));
     }
 
@@ -64,7 +65,10 @@ internal sealed class SenderTable : IReplyTargets
             entry = route.Origin is { } origin ? Add(origin, Route.IsAsk(origin)) : null;
         var (serializer, manifest) = PathHeader.Write(message, path);
         var envelope = new RouteEnvelope(
-            serializer, entry?.Token ?? 0, entry?.PathHash ?? 0, route.To, entry?.IsAsk ?? false);
+            serializer, entry?.Token ?? 0, entry?.PathHash ?? 0, route.To, entry?.IsAsk ?? false)
+        {
+            CanBeWatched = entry is { Unwatched: null } or { Actor: PeerRef { CanBeWatched: true } },
+        };
         var enveloped = entry?.Write(envelope, manifest) ?? envelope.Write(manifest);
         return new(message, route, (RouteEnvelope.Number, enveloped)) { Path = path };
     }
@@ -89,6 +93,21 @@ internal sealed class SenderTable : IReplyTargets
             return _byToken.GetValueOrDefault(token) is { IsAsk: false };
     }
 
+    /// <inheritdoc/>
+    public bool TryWatch(ulong token, long process)
+    {
+        lock (_lock)
+        {
+            if (!_byToken.TryGetValue(token, out var entry))
+                return false;
+            var isFirst = entry.WatchedBy is null;
+            entry.WatchedBy = process;
+            if (isFirst && entry.Actor is PeerRef forwarded)
+                _watcher.Watch(forwarded);
+            return true;
+        }
+    }
+
     /// <summary>Removes a sender that has ended.</summary>
     public void Remove(IActorRef sender)
     {
@@ -99,6 +118,11 @@ internal sealed class SenderTable : IReplyTargets
             _byToken.Remove(entry.Token);
             if (entry.Unwatched is { } node)
                 _unwatched.Remove(node);
+            if (entry.WatchedBy is not { } process)
+                return;
+            _peer.Actor.Tell(new TokenEnded(entry.Token, process), ActorRefs.NoSender);
+            if (entry.Actor is PeerRef)
+                _watcher.Unwatch(sender);
         }
     }
 
@@ -109,7 +133,7 @@ internal sealed class SenderTable : IReplyTargets
     {
         lock (_lock)
         {
-            foreach (var entry in _byToken.Values.Where(entry => entry.Unwatched is null))
+            foreach (var entry in _byToken.Values.Where(entry => entry.IsWatched))
                 _watcher.Unwatch(entry.Actor);
             _byActor.Clear();
             _byToken.Clear();
@@ -171,6 +195,11 @@ internal sealed class SenderTable : IReplyTargets
 
         public LinkedListNode<Entry>? Unwatched { get; set; }
 
+        // The process of the peer that watches the sender.
+        public long? WatchedBy { get; set; }
+
+        public bool IsWatched => Unwatched is null || (WatchedBy is not null && actor is PeerRef);
+
         // The last envelope is cached: an actor often sends many messages of one type.
         public string Write(RouteEnvelope envelope, string manifest)
         {
@@ -182,5 +211,8 @@ internal sealed class SenderTable : IReplyTargets
 }
 
 /// <summary>Tells a circuit that the sender of messages has stopped.</summary>
-internal sealed record SenderEnded(IActorRef Sender)
-    : ILocalMessage, Akka.Event.IDeadLetterSuppression;
+internal sealed record SenderEnded(IActorRef Sender) : ILocalMessage, Akka.Event.IDeadLetterSuppression
+{
+    /// <summary>Whether it has followed the sender's last messages through the supervisor's mailbox.</summary>
+    public bool HasReturned { get; init; }
+}

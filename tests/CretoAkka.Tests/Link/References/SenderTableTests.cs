@@ -95,7 +95,8 @@ public sealed class SenderTableTests : TestKit
             iter: RandomRuns.Of(2_000));
 
     private PeerRef Forwarded(ulong token, bool isAsk) =>
-        PeerRef.SenderOf(_gate, _codec, new(Sys, new(TimeProvider.System), _ => { }), token, isAsk, isProven: false);
+        PeerRef.SenderOf(
+            _gate, _codec, new(Sys, new(TimeProvider.System), _ => { }), new(0, token, 0, 0, isAsk), isProven: false);
 
     private ulong TokenOf(IActorRef sender)
     {

@@ -17,14 +17,17 @@ internal sealed class ShutdownDrain(ICircuitView view, SendQueue queue, TimeSpan
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(20);
 
+    private static readonly (long, long, bool) NoProgress = (-1, 0, false);
+
     private IActorRef? _asker;
     private ICancelable? _timer;
     private long? _backlogEnd; // The number of messages that came before the shutdown.
     private long? _stageEnd; // The number of messages that came before the present stage.
     private TimeSpan _deadline;
     private TimeSpan _progressAt;
-    private (long Delivered, long Bytes, bool IsEstablished) _progress = (-1, 0, false);
+    private (long Delivered, long Bytes, bool IsEstablished) _progress = NoProgress;
     private TimeSpan? _gaveUpAt;
+    private bool _isLast;
 
     /// <summary>Whether the shutdown is waiting for this channel.</summary>
     public bool IsRunning => _asker is not null;
@@ -37,6 +40,9 @@ internal sealed class ShutdownDrain(ICircuitView view, SendQueue queue, TimeSpan
     public void Begin(ShutdownFlush.Begin request, IActorRef asker, IActorContext context)
     {
         (_asker, _stageEnd, _deadline) = (asker, null, view.Now + request.Timeout);
+        if (request.IsLast && !_isLast)
+            _progress = NoProgress; // The actors may have needed long to stop.
+        _isLast = request.IsLast;
         _timer?.Cancel();
         _timer = context.System.Scheduler.ScheduleTellRepeatedlyCancelable(
             CheckInterval, CheckInterval, context.Self, CheckDue.Instance, context.Self);
@@ -60,8 +66,12 @@ internal sealed class ShutdownDrain(ICircuitView view, SendQueue queue, TimeSpan
     {
         RecordProgress(session, now);
         // Giving up ends the session too, which must not make the peer look as if it were still starting.
-        var mayBeStarting = session is { IsEstablished: false } && (_gaveUpAt is null || IsBack(_gaveUpAt, now));
-        var isAwaited = mayBeStarting || now - _progressAt < MaxSilence(session);
+        var hasGivenUp = _gaveUpAt is not null && !IsBack(_gaveUpAt, now);
+        var isAwaited = now - _progressAt < MaxSilence(session);
+        // Akka.Remote gives messages from PostStop one attempt, and a stop should take no longer here.
+        isAwaited = _isLast
+            ? isAwaited && !hasGivenUp && !queue.IsStoppedActor && session is not { IsDisconnected: true }
+            : isAwaited || (session is { IsEstablished: false } && !hasGivenUp);
         var isReached = view.Circuit.State == CircuitState.Closed
             || (view.Circuit.Mode == CircuitMode.Automatic && session is { IsTargetStuck: true });
         var waits = (isReached || IsBack(queue.Grace?.Began, now)) && isAwaited;

@@ -6,6 +6,7 @@ using CretoAkka.Core;
 using CretoAkka.Payloads;
 using CretoAkka.Sessions;
 using CretoAkka.Sessions.Inbound;
+using CretoAkka.Wire;
 
 namespace CretoAkka.Channels.Shutdown;
 
@@ -23,7 +24,11 @@ namespace CretoAkka.Channels.Shutdown;
 /// <item>The circuits send the answers. They may pass messages to the fallback router.</item>
 /// <item>The router passes what it holds to the circuits of healthy peers, which then flush once more.</item>
 /// <item>
-/// When the actors have stopped, <see cref="LateMessages"/> logs what was dropped, and <see cref="LoggerFlush"/> waits
+/// When all instances are that far, the application's actors are stopped. The last two stages then run again, for the
+/// messages from <c>PostStop</c>. Akka, too, stops those actors before its remoting.
+/// </item>
+/// <item>
+/// When all actors have stopped, <see cref="LateMessages"/> logs what was dropped, and <see cref="LoggerFlush"/> waits
 /// for the loggers.
 /// </item>
 /// </list>
@@ -55,18 +60,21 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
         IEnumerable<IActorRef> circuits, IActorRef router, NodeContext node, Begin begin, IActorRef asker)
     {
         var (recipients, deadline) = (node.Recipients, Now + begin.Timeout);
-        _stages = new([
+        Action[] preparation = begin.IsLast ? [StopApplication] :
+        [
             () => Request(circuits, new Begin(begin.Timeout / 2)),
             .. DrainWith(Intake.Replies),
             .. DrainWith(Intake.RepliesToAsks),
             () => AwaitDescendants(recipients, Times.Max(deadline - Now, TimeSpan.Zero) * ShareOfDescendants),
+        ];
+        _stages = new([
+            .. preparation,
             () => Request(circuits, begin),
             () => Request([router], begin),
             () => Request(circuits, begin),
-            node.MessageLog.AtStop.OnFlushOver,
         ]);
         _asker = asker;
-        Receive<object>(answer => answer is Done or ActorIdentity, _ =>
+        Receive<object>(answer => answer is Done or ActorIdentity or Terminated, _ =>
         {
             if (!Sender.Equals(_abandoned))
                 OnAnswer();
@@ -111,8 +119,7 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
                     + "{Key}",
                     timeout, phase.Name, $"{AkkaDefaults.Phases}.{phase.Name}.timeout");
             }
-            var time = timeout < phase.MaxWait ? timeout : phase.MaxWait;
-            phase.Ask(supervisor, new Begin(time), time);
+            phase.AddFlush(supervisor, Times.Min(timeout, phase.MaxWait));
         });
     }
 
@@ -140,6 +147,16 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
         }
     }
 
+    private void StopApplication()
+    {
+        var system = (ExtendedActorSystem)Context.System;
+        foreach (var actor in LiveActor.ChildrenOf(system.Guardian).Where(one => !SupervisorName.Is(one.Path.Name)))
+        {
+            _awaited++;
+            system.Stop(Context.Watch(actor));
+        }
+    }
+
     private IActorRef AwaitMailboxes(Recipients recipients, bool followsWork)
     {
         _awaited++;
@@ -158,7 +175,8 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
 
     /// <summary>The node is stopping: send queued messages now, and end those that cannot be sent.</summary>
     /// <param name="Timeout">How long the shutdown waits at most for the queued messages to be sent.</param>
-    internal sealed record Begin(TimeSpan Timeout) : ChannelProtocol.IChannelMessage;
+    /// <param name="IsLast">Whether this is the second flush, which stops the application's actors first.</param>
+    internal sealed record Begin(TimeSpan Timeout, bool IsLast = false) : ChannelProtocol.IChannelMessage;
 
     /// <summary>The flush is complete.</summary>
     internal sealed class Done : ILocalMessage, IDeadLetterSuppression

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
 using CretoAkka.AkkaInternals;
@@ -86,6 +87,7 @@ internal sealed class ShutdownPhase
     private static readonly TimeSpan Margin = TimeSpan.FromMilliseconds(500);
 
     private readonly CoordinatedShutdown _shutdown;
+    private volatile ImmutableList<(IActorRef Supervisor, TimeSpan Time)> _flushes = [];
 
     /// <summary>
     /// Finds the flush phase. If the configuration does not order that phase, tries to place it after the application's
@@ -122,14 +124,39 @@ internal sealed class ShutdownPhase
 
     /// <summary>Adds a task that sends a message to an actor, and gives it a limited time to answer.</summary>
     public void Ask(IActorRef actor, object message, TimeSpan time) =>
-        _shutdown.AddTask(Name, actor.Path.Name, async () =>
-        {
-            if (LiveActor.HasStopped(actor))
-                return Akka.Done.Instance;
+        _shutdown.AddTask(Name, actor.Path.Name, () => AskAsync(actor, message, time));
+
+    /// <summary>Adds the <see cref="ShutdownFlush"/> of one instance. For one caller at a time.</summary>
+    public void AddFlush(IActorRef supervisor, TimeSpan time)
+    {
+        _flushes = _flushes.Add((supervisor, time));
+        if (_flushes.Count == 1)
+            _shutdown.AddTask(Name, supervisor.Path.Name, FlushAsync);
+    }
+
+    // The instances share the application's actors, so none may stop them before all have flushed.
+    private async Task<Akka.Done> FlushAsync()
+    {
+        var (system, began) = (_shutdown.System, _shutdown.System.Scheduler.MonotonicClock);
+        await FlushAll(TimeSpan.Zero, isLast: false).ConfigureAwait(false);
+        if (system.Settings.CoordinatedShutdownTerminateActorSystem && Name == AkkaDefaults.FlushPhase)
+            await FlushAll(system.Scheduler.MonotonicClock - began, isLast: true).ConfigureAwait(false);
+        return Akka.Done.Instance;
+
+        Task FlushAll(TimeSpan spent, bool isLast) => Task.WhenAll(
+            from flush in _flushes
+            let left = flush.Time - spent
+            where left > TimeSpan.Zero
+            select AskAsync(flush.Supervisor, new ShutdownFlush.Begin(left, isLast), left));
+    }
+
+    private async Task<Akka.Done> AskAsync(IActorRef actor, object message, TimeSpan time)
+    {
+        if (!LiveActor.HasStopped(actor))
             await Task.WhenAny(actor.Ask<object>(message, time + Margin), _shutdown.System.WhenTerminated)
                 .Unwrap().ConfigureAwait(false);
-            return Akka.Done.Instance;
-        });
+        return Akka.Done.Instance;
+    }
 
     // Returns whether Akka knows the flush phase, and another phase depends on it. Akka may not know the phase because
     // it reads the phases only once, and Akka.Cluster may have created the coordinated shutdown before the circuits

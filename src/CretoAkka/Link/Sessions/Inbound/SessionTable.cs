@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using CretoAkka.References;
 
 namespace CretoAkka.Sessions.Inbound;
 
@@ -110,6 +111,9 @@ internal sealed class SessionRecord(ulong nonce, long process, PeerSessions owne
 
     /// <summary>The keys. Null if this node has no authenticator, or the session has ended.</summary>
     public AgreedKeys? Proof { get; set; }
+
+    /// <summary>What the senders of its messages know of it. Null before the first frame.</summary>
+    public SenderSession? Senders { get; set; }
 
     /// <summary>Null before the first frame, and after the end.</summary>
     public Inbox? Inbox { get; set; }

@@ -13,7 +13,7 @@ namespace CretoAkka.Sessions.Inbound;
 /// only by the actor of the peer's circuit.
 /// </summary>
 internal sealed class TargetDispatcher(
-    ICircuitView view, NodeContext node, TargetFinder targets, AnomalyCounts anomalies)
+    ICircuitView view, NodeContext node, TargetFinder targets, AnomalyCounts anomalies, Func<IWatchListener> watches)
 {
     // A sentinel that Read returns for a message that is already handled and must not be delivered.
     private static readonly object Done = new();
@@ -27,6 +27,16 @@ internal sealed class TargetDispatcher(
 
     /// <summary>Whether the peer's messages of any class have reached their limit.</summary>
     public bool IsAnyLimitReached => Array.Exists(_limits, static limit => limit is { IsReached: true });
+
+    /// <inheritdoc cref="InboundSenders.Session"/>
+    public SenderSession? Session { get => _inbound.Session; set => _inbound.Session = value; }
+
+    /// <summary>Handles the peer's last frame of the present session.</summary>
+    public void OnSessionEnded()
+    {
+        Session!.HasEnded = true;
+        watches().OnSessionEnded();
+    }
 
     /// <summary>Returns the limit for one class in the mailboxes of this node. Replies do not count.</summary>
     public MailboxLimit LimitOf(MessageClass of) => _limits[of.Index] ??= new(view, node);
@@ -125,6 +135,8 @@ internal sealed class TargetDispatcher(
             return Dispatched.Unreadable;
         if (message == Done)
             return Dispatched.Elsewhere;
+        if (message is WatchNotice notice)
+            return OnNotice(notice, to);
         if (to != 0)
             return Reply(message, sender, to);
         if (path is not null)
@@ -156,9 +168,9 @@ internal sealed class TargetDispatcher(
         var (inner, sender, to) = _inbound.Open(payload);
         var (opened, path) = PathHeader.Read(inner);
         var message = Read(opened, ref sender);
-        if (message is RefusedReply && to == 0)
+        if (message is RefusedReply or WatchNotice && to == 0)
         {
-            ReportUnreadable(opened.Manifest, "it answers no Ask");
+            ReportUnreadable(opened.Manifest, "it answers no Ask or actor");
             message = null;
         }
         return new(message, sender, to, path, payload.Bytes);
@@ -192,7 +204,7 @@ internal sealed class TargetDispatcher(
             return Done;
         }
         var message = node.Codec.Read(relayed.Payload, out refusal); // First, because a lack of memory means a retry.
-        return !_seenRelays.IsNew(relayed) ? Done : message is RelayedMessage ? null : message;
+        return !_seenRelays.IsNew(relayed) ? Done : message is RelayedMessage or WatchNotice ? null : message;
     }
 
     private Dispatched TellOther(string path, object message, IActorRef sender, MessageClass of, int bytes)
@@ -228,13 +240,43 @@ internal sealed class TargetDispatcher(
         return Dispatched.Elsewhere;
     }
 
+    private Dispatched OnNotice(WatchNotice notice, ulong token)
+    {
+        if (notice.HasEnded)
+            watches().OnSenderEnded(token);
+        else if (!OtherTables().Prepend(view.Peer.Channel.ReplyTargets).Any(IsWatchedIn)
+            && !watches().TryReport(new(token, Session!.Process)))
+        {
+            ReportUnreadable(WatchNotice.Manifest, "too many answers about watches wait for that peer");
+            return Dispatched.Unreadable;
+        }
+        return Dispatched.Elsewhere;
+
+        bool IsWatchedIn(IReplyTargets? table) => table?.TryWatch(token, Session!.Process) == true;
+    }
+
+    private IActorRef? ResolveUnderOtherName(ulong token) =>
+        OtherTables().Select(table => table?.ResolveRecipient(token)).FirstOrDefault(found => found is not null);
+
     // Without keys, a node may be several peers, and its name changes when the application adds or moves a peer. Only
     // a process that was sent a token knows it.
-    private IActorRef? ResolveUnderOtherName(ulong token) => node.Authentication.Authenticator is not null
-        ? null
+    private IEnumerable<IReplyTargets?> OtherTables() => node.Authentication.Authenticator is not null
+        ? []
         : node.Peers.SiblingsOf(view.Peer).Select(sibling => sibling.Peer).Concat(node.Peers.FormerNamesOf(view.Peer))
-            .Select(other => other.Channel.ReplyTargets?.ResolveRecipient(token))
-            .FirstOrDefault(recipient => recipient is not null);
+            .Select(other => other.Channel.ReplyTargets);
+}
+
+/// <summary>Gets what a peer says about watched senders.</summary>
+internal interface IWatchListener
+{
+    /// <summary>A sender of the peer has ended.</summary>
+    void OnSenderEnded(ulong token);
+
+    /// <summary>All senders of a session have ended.</summary>
+    void OnSessionEnded();
+
+    /// <summary>The peer watches a sender that has already ended. Returns false if it cannot be told.</summary>
+    bool TryReport(TokenEnded ended);
 }
 
 /// <summary>A deserialized message from a peer.</summary>

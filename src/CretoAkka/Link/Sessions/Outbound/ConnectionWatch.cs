@@ -33,6 +33,9 @@ internal sealed class ConnectionWatch(CircuitGate gate, IPeerTransport transport
 
     public TimeSpan? NextDue => Times.Earliest(_lostAt + ReplacementTime, SilentAt);
 
+    /// <summary>Whether the last connection has ended, or the last attempt has failed, and nothing came since.</summary>
+    public bool IsDown { get; private set; }
+
     // Silence counts only while this node waits for an answer. During a detour, it pings the connection all the time.
     private TimeSpan? SilentAt => _own is { IsUp: true }
         && (paths is { IsDetoured: true } ? _activeAt : gate.Peer.Liveness.SilentSince) is { } asked
@@ -42,14 +45,16 @@ internal sealed class ConnectionWatch(CircuitGate gate, IPeerTransport transport
     public void OnEnded(TimeSpan now)
     {
         _lostAt ??= now;
+        IsDown = true;
         paths?.OnConnectionEnded(now);
     }
 
-    public void OnConnected(TimeSpan now) => (_lostAt, _activeAt, _wasUp) = (null, now, true);
+    public void OnConnected(TimeSpan now) => (_lostAt, _activeAt, _wasUp, IsDown) = (null, now, true, false);
 
     /// <summary>Records a message. One that came through a carrier or on another peer's frame does not count.</summary>
     public void OnReceived(IActorRef sender, TimeSpan now)
     {
+        IsDown = false;
         if (_own?.LeadsTo(sender) == true)
             _activeAt = now;
     }
