@@ -96,7 +96,7 @@ internal static class MemberCheck
     {
         if (all is ImmutableArray<T> { IsDefault: true })
             return;
-        foreach (var one in (IEnumerable<T>)all)
+        foreach (var one in LazySequences.Take((IEnumerable<T>)all))
             Check(one, check, mayBeNull);
     };
 
@@ -111,7 +111,7 @@ internal static class MemberCheck
         if (one is not null)
             check?.Invoke(one);
         else if (!mayBeNull)
-            throw new ObstacleException(new Flaw("it has a null where the type does not allow null"));
+            throw new ObstacleException(Flaw.OfNull("an element"));
     }
 
     private static void MustBe(Type declared, object found)

@@ -30,6 +30,9 @@ internal static class MemberContract
         type.PolymorphismOptions = null;
         if (type.Kind != JsonTypeInfoKind.Object)
             return;
+        type.PreferredPropertyObjectCreationHandling = null; // Populating would add to the elements of an initializer.
+        foreach (var member in type.Properties)
+            member.ObjectCreationHandling = null;
         if (Singletons.InstanceOf(type.Type) is { } instance)
             type.CreateObject = instance;
         foreach (var member in type.Properties.Where(member => IsComputed(member) && Has<JsonIncludeAttribute>(member)))
@@ -44,8 +47,10 @@ internal static class MemberContract
             member.ShouldSerialize ??= static (_, value) => !MemberTypes.IsDefaultArray(value!);
         foreach (var member in type.Properties.Where(member => MayBeMissing(type, member)))
             member.IsRequired = false;
-        type.OnSerializing = MemberCheck.Of(type);
-        type.OnDeserialized = construct + type.OnSerializing;
+        MessageHooks.Add(type);
+        var check = MemberCheck.Of(type);
+        type.OnSerializing += check;
+        type.OnDeserialized = construct + check + type.OnDeserialized;
     }
 
     /// <summary>
@@ -66,6 +71,8 @@ internal static class MemberContract
         // The constructor of a struct may change a member that has no setter of its own.
         return StateFields.SentOf(type.Type).Except(carried).FirstOrDefault() is null
             && AkkaState.Of(type.Type).All(state => type.Properties.Any(member => Sends(member, state.Info)))
+            && WrittenAccessors.Of(type.Type) is []
+            && !MessageHooks.AreIn(type.Type)
             && !(type.Type.IsValueType && type.Properties.Any(IsSetByConstructorOnly));
     }
 

@@ -45,6 +45,10 @@ internal sealed record Obstacles(ImmutableList<Flaw> Flaws, ImmutableList<Type> 
 /// <param name="Fix">The change to the application that removes the flaw, as an imperative. Null if none.</param>
 internal sealed record Flaw(string Clause, string? Fix = null)
 {
+    /// <summary>Returns the flaw of a null that the declaration of its field does not allow.</summary>
+    public static Flaw OfNull(string what) =>
+        new($"{what} is null although its type has no '?'", "add the '?' on all nodes, or send no null");
+
     /// <summary>Whether Akka's default serializer would fail in the same way, so that trust does not help.</summary>
     public bool DefeatsAkka { get; init; }
 

@@ -163,6 +163,10 @@ internal sealed class RefusalAdvice(MessageFormats formats, bool trustsPeers)
         {
             return e.Obstacles;
         }
+        catch (JsonException e) when (e.Message.Contains("nullability", StringComparison.Ordinal))
+        {
+            return Obstacles.None.With(Flaw.OfNull($"the field '{e.Path?.TrimStart('$', '.')}'"));
+        }
         catch (JsonException e)
         {
             return Obstacles.None.With(new Flaw($"System.Text.Json refuses it: {e.Message.TrimEnd('.')}"));

@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 
 namespace CretoAkka.Payloads;
 
@@ -44,7 +45,7 @@ internal sealed class StateComparer
         _ when sent is ValueType or string && IsSimple(sent.GetType()) => sent.Equals(read),
         _ when MemberTypes.IsDefaultArray(sent) || MemberTypes.IsDefaultArray(read) => sent.Equals(read),
         (IDictionary a, IDictionary b) => HaveEqualEntries(a, b),
-        (IEnumerable a, IEnumerable b) => HaveEqualElements(a, b),
+        (IEnumerable a, IEnumerable b) => HaveEqualElements(LazySequences.Taken(a), b),
         _ when sent.GetType() != read.GetType() => false,
         _ => (MemberTypes.IsOfRuntime(sent.GetType()) && sent.Equals(read)) || HaveEqualFields(sent, read),
     };
@@ -73,8 +74,11 @@ internal sealed class StateComparer
         var type = sent.GetType();
         var different = (MemberTypes.IsOfRuntime(type) ? StateFields.AllOf(type) : StateFields.SentOf(type))
             .FirstOrDefault(field => !AreEqual(field.GetValue(sent), field.GetValue(read)))
-            ?? FindDifferentAkkaState(sent, read);
+            ?? FindDifferentAkkaState(sent, read)
+            ?? FindDifferentProperty(sent, read);
         _visiting.Remove(sent);
+        if (different is null && (AkkaState.Of(type).Length > 0 || WrittenAccessors.Of(type).Length > 0))
+            (_equalCopies ??= new(ReferenceEqualityComparer.Instance))[sent] = read;
         if (!MemberTypes.IsOfRuntime(type) || _visiting.Count == 0)
             _different ??= different;
         return different is null;
@@ -82,14 +86,26 @@ internal sealed class StateComparer
 
     private MemberInfo? FindDifferentAkkaState(object sent, object read)
     {
-        var members = AkkaState.Of(sent.GetType());
-        foreach (var member in members)
+        foreach (var member in AkkaState.Of(sent.GetType()))
         {
             if (!AreEqual(member.ValueIn(sent), member.ValueIn(read)))
                 return member.Info;
         }
-        if (members.Length > 0)
-            (_equalCopies ??= new(ReferenceEqualityComparer.Instance))[sent] = read;
         return null;
     }
+
+    // A getter may fill in a default for a field that was never set.
+    private PropertyInfo? FindDifferentProperty(object sent, object read)
+    {
+        foreach (var (property, stored) in WrittenAccessors.Of(sent.GetType()))
+        {
+            if ((property.GetGetMethod() is not null && !AreEqual(property.GetValue(sent), property.GetValue(read)))
+                || (stored?.GetValue(sent) is { } value && !IsZero(value) && !AreEqual(value, stored.GetValue(read))))
+                return property;
+        }
+        return null;
+    }
+
+    private static bool IsZero(object value) =>
+        value is ValueType && value.Equals(RuntimeHelpers.GetUninitializedObject(value.GetType()));
 }

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using CretoAkka.Payloads;
-using CretoAkka.Queues;
+using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Circuits;
@@ -10,17 +10,21 @@ internal static class SendEvents
 {
     /// <summary>Looks up the traits and the route of a <see cref="Send"/> or a <see cref="Relay"/>.</summary>
     /// <returns>A <see cref="Sendable"/>, an <see cref="AwaitRoom"/> or an <see cref="Invalid"/>.</returns>
-    public static object From(ICommand command, IActorRef sender, TraitsTable table)
+    public static object From(ICommand command, IActorRef sender, NodeContext node)
     {
         var send = command switch
         {
-            Relay m => new Send(m.Peer, m.Payload, m.Traits, m.Receipt) { Route = Route.None },
+            Relay m => new Send(m.Peer, m.Payload, m.Traits, m.Receipt)
+            {
+                Route = Route.None,
+                SerializeOnce = new(node.Codec, m.Payload), // It may be wrapped first, and then sent directly.
+            },
             Send { Route: null } m when !sender.IsNobody() => m with { Route = Route.OfCommand(sender, m.Receipt) },
             _ => (Send)command,
         };
         if (send.Request is not null)
             return new AwaitRoom(send);
-        return table.TryGet(send.Payload, send.Traits, out var traits, out var flaw)
+        return node.Traits.TryGet(send.Payload, send.Traits, out var traits, out var flaw)
             ? new Sendable(send, traits, sender) { MayBeRelayed = command is Relay }
             : new Invalid(send, flaw);
     }

@@ -1,0 +1,33 @@
+using System.Text.Json.Serialization.Metadata;
+using Newtonsoft.Json.Serialization;
+
+namespace CretoAkka.Payloads;
+
+/// <summary>
+/// The methods that a message wants called around its serialization, by the interfaces of System.Text.Json or by the
+/// attributes that Akka's serializer honours. They often pack or rebuild state that is not serialized itself.
+/// </summary>
+internal static class MessageHooks
+{
+    /// <summary>Adds the methods with attributes to a contract, which already has those of the interfaces.</summary>
+    public static void Add(JsonTypeInfo type)
+    {
+        if (AkkaContractOf(type.Type) is not { } akka)
+            return;
+        type.OnSerializing += All(akka.OnSerializingCallbacks);
+        type.OnSerialized += All(akka.OnSerializedCallbacks);
+        type.OnDeserializing += All(akka.OnDeserializingCallbacks);
+        type.OnDeserialized += All(akka.OnDeserializedCallbacks);
+    }
+
+    /// <summary>Returns whether a type has a method that may change it on its way.</summary>
+    public static bool AreIn(Type type) =>
+        type.GetInterfaces().Any(one => one.Name.StartsWith("IJsonOn", StringComparison.Ordinal))
+        || AkkaContractOf(type) is { OnDeserializingCallbacks.Count: > 0 } or { OnDeserializedCallbacks.Count: > 0 };
+
+    private static JsonObjectContract? AkkaContractOf(Type type) =>
+        MemberTypes.IsOfFramework(type) ? null : AkkaState.ContractOf(type);
+
+    private static Action<object>? All(IList<SerializationCallback> callbacks) =>
+        callbacks.Aggregate((Action<object>?)null, (all, callback) => all + (message => callback(message, default)));
+}

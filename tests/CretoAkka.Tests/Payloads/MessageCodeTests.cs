@@ -1,0 +1,179 @@
+using System.Runtime.Serialization;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using CretoAkka.Payloads;
+
+namespace CretoAkka.Tests.Payloads;
+
+/// <summary>Messages whose own code or attributes take part in their serialization.</summary>
+public sealed class MessageCodeTests : CodecTest
+{
+    [JsonConverter(typeof(LossyConverter))]
+    private enum Lossy
+    {
+        First,
+        Second,
+    }
+
+    protected override IEnumerable<Type> Known => base.Known.Where(type => type != typeof(LossyConverter));
+
+    [Fact]
+    public void A_lazy_sequence_is_enumerated_once_wherever_it_is()
+    {
+        Assert.Equal(["a", "b"], Pass(new Batch(Drain("a", "b"))).Entries);
+        Assert.Equal(["a", "b"], Pass(new ComputedBatch(Drain("a", "b"))).Entries);
+        Assert.Equal([["a"], ["b"]], Pass(new Batches(Drain("a", "b").Select(one => Drain(one)))).All);
+    }
+
+    [Fact]
+    public void A_query_that_is_sent_twice_is_enumerated_each_time()
+    {
+        var number = 0;
+        var batch = new Batch("ab".Select(_ => $"{++number}"));
+
+        Assert.Equal(["1", "2"], Pass(batch).Entries);
+        Assert.Equal(["3", "4"], Pass(batch).Entries);
+    }
+
+    [Fact]
+    public void An_endless_sequence_is_too_large()
+    {
+        var endless = Enumerable.InfiniteSequence(0, 1).Select(_ => "x");
+
+        Assert.Contains("too large", Refusal(new Batch(endless)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_sequence_that_was_used_up_is_not_given_to_another_serializer()
+    {
+        var trusting = new PayloadCodec(Node, 100_000, Table, trustsPeers: true);
+
+        Assert.False(trusting.TryWrite(new Batch(Drain("a", null!)), isPlain: false, out _, out var refusal));
+        Assert.Contains("add the '?'", refusal, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_refusal_of_a_null_names_the_field_and_advises_the_question_mark() =>
+        Assert.Matches("the field 'Entries' is null .* add the '\\?'", Refusal(new Batch(null!)));
+
+    [Fact]
+    public void A_list_that_asks_to_be_populated_keeps_only_the_elements_that_were_sent()
+    {
+        var copy = Pass(new Populated { First = [2], Second = [3] });
+
+        Assert.Equal([[2], [3]], [copy.First, copy.Second]);
+    }
+
+    [Fact]
+    public void An_enum_whose_converter_changes_it_is_refused()
+    {
+        Assert.Equal([Lossy.First], Pass(new Kinds([Lossy.First])).All);
+        AssertChanged(new Kinds([Lossy.Second]));
+    }
+
+    [Fact]
+    public void Accessors_that_change_a_value_are_refused()
+    {
+        AssertChanged(new Accessors { Scaled = 1 });
+        AssertChanged(new Accessors { Masked = "secret" });
+        AssertChanged(new Doubling(1));
+    }
+
+    [Fact]
+    public void Accessors_that_fill_in_a_default_pass_and_plain_ones_need_no_check()
+    {
+        Assert.Equal("***", Pass(new Accessors()).Masked);
+        Assert.DoesNotContain(WrittenAccessors.Of(typeof(Accessors)), one => one.Property.Name == "Plain");
+    }
+
+    [Fact]
+    public void The_hooks_of_either_serializer_rebuild_what_is_not_serialized()
+    {
+        var copy = Pass(new Hooked(3));
+
+        Assert.Equal((9, 27), (copy.Square, copy.Cube));
+        AssertChanged(new Hopping());
+    }
+
+    private static IEnumerable<string> Drain(params string[] entries) => Drain(new Queue<string>(entries));
+
+    private static IEnumerable<string> Drain(Queue<string> queue)
+    {
+        while (queue.TryDequeue(out var entry))
+            yield return entry;
+    }
+
+    private void AssertChanged(object message) =>
+        Assert.Contains("would arrive changed", Refusal(message), StringComparison.Ordinal);
+
+    private sealed record Batch(IEnumerable<string> Entries);
+
+    private sealed record Batches(IEnumerable<IEnumerable<string>> All);
+
+    private sealed record ComputedBatch(IEnumerable<string> Entries)
+    {
+        public bool HasEntries { get; } = Entries is not null;
+    }
+
+    private sealed record Kinds(List<Lossy> All);
+
+    [JsonObjectCreationHandling(JsonObjectCreationHandling.Populate)]
+    private sealed record Populated
+    {
+        public List<int> First { get; init; } = [1];
+
+        [JsonObjectCreationHandling(JsonObjectCreationHandling.Populate)]
+        public List<int> Second { get; init; } = [1];
+    }
+
+    private sealed class Accessors
+    {
+        private int _scaled;
+        private string? _masked;
+
+        public int Scaled { get => _scaled * 10; set => _scaled = value; }
+
+        public string Masked { get => new('*', Math.Min(3, _masked?.Length ?? 3)); set => _masked = value; }
+
+        public int Plain { get => field; set => field = value; }
+    }
+
+    private sealed class Doubling(int value)
+    {
+        private int _value = 2 * value;
+
+        public int Value => _value;
+
+        public void Clear() => _value = 0;
+    }
+
+    private sealed record Hooked(int Side) : IJsonOnDeserialized
+    {
+        [JsonIgnore]
+        public int Square { get; private set; }
+
+        [JsonIgnore]
+        public int Cube { get; private set; }
+
+        public void OnDeserialized() => Square = Side * Side;
+
+        [OnDeserialized]
+        private void Rebuild(StreamingContext _) => Cube = Side * Side * Side;
+    }
+
+    private sealed record Hopping : IJsonOnDeserialized
+    {
+        public int Hops { get; set; }
+
+        public void OnDeserialized() => Hops++;
+    }
+
+    private sealed class LossyConverter : JsonConverter<Lossy>
+    {
+        public override Lossy Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            Lossy.First;
+
+        public override void Write(Utf8JsonWriter writer, Lossy value, JsonSerializerOptions options) =>
+            writer.WriteNumberValue(0);
+    }
+}
