@@ -45,8 +45,16 @@ internal abstract class StandInRef(ActorPath path, IActorRef first)
             OnWatchChanged(ended.Watcher, isOn: false);
     }
 
+    /// <summary>Gives a watcher <c>Terminated</c> for this reference, although the current actor runs on.</summary>
+    public void EndWatch(IActorRef watcher)
+    {
+        var local = (IInternalActorRef)watcher;
+        SendSystemMessage(new Unwatch(this, local));
+        local.SendSystemMessage(new DeathWatchNotification(this, existenceConfirmed: true, addressTerminated: false));
+    }
+
     /// <summary>Called when somebody begins or ceases to watch this reference.</summary>
-    protected virtual void OnWatchChanged(IInternalActorRef watcher, bool isOn)
+    protected virtual void OnWatchChanged(IActorRef watcher, bool isOn)
     {
     }
 

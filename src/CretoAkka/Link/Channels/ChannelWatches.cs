@@ -1,5 +1,4 @@
 using CretoAkka.Gates;
-using CretoAkka.Payloads;
 using CretoAkka.References;
 using CretoAkka.Sessions.Inbound;
 using static CretoAkka.Circuits.CircuitProtocol;

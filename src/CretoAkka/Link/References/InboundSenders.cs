@@ -58,7 +58,7 @@ internal sealed class InboundSenders(
     }
 
     // All messages of a node arrive under one name, even if the application has added several of its actors as peers.
-    private IActorRef? SiblingAt(ulong pathHash)
+    private PeerRef? SiblingAt(ulong pathHash)
     {
         foreach (var sibling in isProven ? [] : siblingsOf(view.Peer))
         {

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Dispatch.SysMsg;
 using Akka.Event;
 using CretoAkka.Payloads;
 
@@ -13,7 +12,7 @@ namespace CretoAkka.References;
 /// <param name="notices">Sends the requests to the peer.</param>
 internal sealed class PeerWatches(PeerProcess process, WatchNotices notices)
 {
-    private readonly Dictionary<ulong, (PeerRef Watched, HashSet<IInternalActorRef> Watchers)> _watches = [];
+    private readonly Dictionary<ulong, (PeerRef Watched, HashSet<IActorRef> Watchers)> _watches = [];
 
     public bool IsEmpty => _watches.Count == 0;
 
@@ -53,11 +52,7 @@ internal sealed class PeerWatches(PeerProcess process, WatchNotices notices)
         if (!_watches.Remove(token, out var watch))
             return;
         foreach (var watcher in watch.Watchers)
-        {
-            watch.Watched.SendSystemMessage(new Unwatch(watch.Watched, watcher)); // It watches the circuit's actor too.
-            watcher.SendSystemMessage(
-                new DeathWatchNotification(watch.Watched, existenceConfirmed: true, addressTerminated: false));
-        }
+            watch.Watched.EndWatch(watcher);
     }
 
     /// <summary>Hands the watches on a client to the circuit under whose name the application has added it.</summary>
@@ -75,5 +70,5 @@ internal sealed class PeerWatches(PeerProcess process, WatchNotices notices)
 }
 
 /// <summary>Tells a circuit that the application begins or ceases to watch a reference of its peer.</summary>
-internal sealed record ReferenceWatched(PeerRef Watched, IInternalActorRef Watcher, bool IsOn)
+internal sealed record ReferenceWatched(PeerRef Watched, IActorRef Watcher, bool IsOn)
     : ILocalMessage, IDeadLetterSuppression;

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using CretoAkka.Core.Queues;
 using CretoAkka.Peers;
 using CretoAkka.Tests.Support.Virtual;
 

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
-using CretoAkka.Tests.Support;
 using CretoAkka.Tests.Support.Virtual;
 using static CretoAkka.Circuits.CircuitProtocol;
 

@@ -6,7 +6,6 @@ using CretoAkka.Core;
 using CretoAkka.Payloads;
 using CretoAkka.Sessions;
 using CretoAkka.Sessions.Inbound;
-using CretoAkka.Wire;
 
 namespace CretoAkka.Channels.Shutdown;
 
@@ -37,8 +36,8 @@ namespace CretoAkka.Channels.Shutdown;
 /// </remarks>
 internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
 {
-    // A child may never finish, so the descendants get only this share of the remaining time.
-    private const double ShareOfDescendants = 0.8;
+    // An actor may never finish or stop, so the wait for that gets only this share of the remaining time.
+    private const double ShareOfActors = 0.8;
 
     private readonly Queue<Action> _stages;
     private readonly IActorRef _asker;
@@ -60,12 +59,12 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
         IEnumerable<IActorRef> circuits, IActorRef router, NodeContext node, Begin begin, IActorRef asker)
     {
         var (recipients, deadline) = (node.Recipients, Now + begin.Timeout);
-        Action[] preparation = begin.IsLast ? [StopApplication] :
+        Action[] preparation = begin.IsLast ? [() => StopApplication(begin.Timeout * ShareOfActors)] :
         [
             () => Request(circuits, new Begin(begin.Timeout / 2)),
             .. DrainWith(Intake.Replies),
             .. DrainWith(Intake.RepliesToAsks),
-            () => AwaitDescendants(recipients, Times.Max(deadline - Now, TimeSpan.Zero) * ShareOfDescendants),
+            () => AwaitDescendants(recipients, Times.Max(deadline - Now, TimeSpan.Zero) * ShareOfActors),
         ];
         _stages = new([
             .. preparation,
@@ -74,7 +73,7 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
             () => Request(circuits, begin),
         ]);
         _asker = asker;
-        Receive<object>(answer => answer is Done or ActorIdentity or Terminated, _ =>
+        Receive<object>(answer => answer is Done or ActorIdentity, _ =>
         {
             if (!Sender.Equals(_abandoned))
                 OnAnswer();
@@ -147,14 +146,11 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
         }
     }
 
-    private void StopApplication()
+    private void StopApplication(TimeSpan time)
     {
-        var system = (ExtendedActorSystem)Context.System;
-        foreach (var actor in LiveActor.ChildrenOf(system.Guardian).Where(one => !SupervisorName.Is(one.Path.Name)))
-        {
-            _awaited++;
-            system.Stop(Context.Watch(actor));
-        }
+        _awaited++;
+        var stop = Context.ActorOf(ApplicationStop.Props().WithDispatcher(Context.Props.Dispatcher).AsLocal());
+        Timers.StartSingleTimer(nameof(Abandon), new Abandon(stop), time);
     }
 
     private IActorRef AwaitMailboxes(Recipients recipients, bool followsWork)
