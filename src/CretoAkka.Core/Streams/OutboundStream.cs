@@ -99,6 +99,9 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     /// <summary>Whether segments wait to be sent again.</summary>
     public bool IsRewound => _next <= Last;
 
+    /// <summary>Since when messages have waited for a higher class. Null if none waits.</summary>
+    public TimeSpan? YieldsSince { get; set; }
+
     /// <summary>
     /// The bytes that are in transit, or that are in the mailbox of a target that must still confirm them.
     /// </summary>

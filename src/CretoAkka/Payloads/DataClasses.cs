@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Akka.Util;
 
@@ -86,7 +87,8 @@ internal static class DataClasses
         var constructor = json.CreateObject is null
             ? json.ConstructorAttributeProvider as ConstructorInfo
             : Singletons.ConstructorOf(type);
-        if (json is not { Kind: JsonTypeInfoKind.Object, OnDeserializing: null } || constructor is null)
+        if (json.Kind != JsonTypeInfoKind.Object || type.IsAssignableTo(typeof(IJsonOnDeserializing))
+            || constructor is null)
             return false;
         var sent = json.Properties.Where(member => member.Get is not null).ToList();
         return findCarried(constructor, sent) is { } carried

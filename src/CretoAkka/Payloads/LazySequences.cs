@@ -1,70 +1,107 @@
-using System.Collections;
+using System.Runtime.ExceptionServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 
 namespace CretoAkka.Payloads;
 
 /// <summary>
-/// Enumerates each lazy sequence of a message only once, because a second pass may give other elements. While a message
-/// is checked, written and compared with its copy, this object keeps the elements for the present thread.
+/// What the present thread knows about the lazy sequences of the message that it writes. Such a sequence may be
+/// enumerated only once, because a second pass may give other elements.
 /// </summary>
 internal readonly struct LazySequences : IDisposable
 {
     [ThreadStatic]
-    private static Dictionary<object, IEnumerable>? _taken;
+    private static State _state;
 
-    [ThreadStatic]
-    private static int _maxBytes;
-
-    // A getter of the message may send another message.
-    private readonly (Dictionary<object, IEnumerable>? Taken, int MaxBytes) _outer;
+    private readonly State _outer; // A getter of the message may send another message.
 
     /// <summary>Begins to write a message of at most a size.</summary>
-    public LazySequences(int maxBytes) => (_outer, _taken, _maxBytes) = ((_taken, _maxBytes), null, maxBytes);
+    public LazySequences(int maxBytes) => (_outer, _state) = (_state, new() { MaxBytes = maxBytes });
 
-    /// <summary>Whether a sequence of the present message has been enumerated.</summary>
-    public static bool HasTaken => _taken is not null;
+    /// <summary>The number of sequences that have been enumerated.</summary>
+    public static int Used => _state.Used;
 
-    /// <summary>Returns the elements of a sequence.</summary>
-    /// <exception cref="InternalBufferOverflowException">They cannot fit into the message.</exception>
-    public static IEnumerable<T> Take<T>(IEnumerable<T> sequence)
+    /// <summary>Whether the elements must be read back, as their message must.</summary>
+    public static bool NeedReadBack { get => _state.NeedReadBack; set => _state.NeedReadBack = value; }
+
+    /// <summary>Returns whether a sequence may compute its elements while it is enumerated.</summary>
+    public static bool IsLazy<T>(IEnumerable<T> sequence) => sequence is not (IReadOnlyCollection<T> or ICollection<T>);
+
+    /// <inheritdoc cref="IsLazy{T}"/>
+    public static bool IsLazy(Type sequence) => !Array.Exists(
+        sequence.GetInterfaces(),
+        one => one.IsGenericType && one.GetGenericTypeDefinition() is var open
+            && (open == typeof(IReadOnlyCollection<>) || open == typeof(ICollection<>)));
+
+    /// <summary>Keeps the reason why a message was not written, if a second attempt could not find it again.</summary>
+    public static void KeepFailure(Exception failure) => _state.Failure = Used > 0 ? failure : null;
+
+    /// <summary>Throws the failure that was kept, once.</summary>
+    public static void ThrowFailure()
     {
-        if (sequence is IReadOnlyCollection<T> || _maxBytes == 0)
-            return sequence;
-        if (!(_taken ??= new(ReferenceEqualityComparer.Instance)).TryGetValue(sequence, out var elements))
-        {
-            var maxCount = _maxBytes / "0,".Length;
-            var list = sequence.Take(maxCount + 1).ToList();
-            _taken[sequence] = elements = list.Count <= maxCount ? list : throw new InternalBufferOverflowException();
-        }
-        return elements as IEnumerable<T> ?? elements.Cast<T>();
+        (var failure, _state.Failure) = (_state.Failure, null);
+        if (failure is not null)
+            ExceptionDispatchInfo.Throw(failure);
     }
 
-    /// <summary>Returns the elements that <see cref="Take"/> has found, or else the sequence itself.</summary>
-    public static IEnumerable Taken(IEnumerable sequence) => _taken?.GetValueOrDefault(sequence) ?? sequence;
+    /// <summary>Checks and writes each element as it comes, because a sequence may use one buffer for all.</summary>
+    public static void Write<T>(Utf8JsonWriter writer, IEnumerable<T> sequence, MessageShape element)
+    {
+        var (outerDepth, maxBytes) = (_state.Depth, _state.MaxBytes > 0 ? _state.MaxBytes : int.MaxValue);
+        writer.WriteStartArray();
+        (_state.Used, _state.Depth) = (_state.Used + 1, outerDepth + writer.CurrentDepth);
+        try
+        {
+            if (_state.Depth > MessageJson.MaxDepth)
+                throw new JsonException("Its sequences are nested too deeply.");
+            foreach (var one in sequence)
+            {
+                writer.WriteRawValue(one is null ? "null"u8 : MessageJson.Write(one, element, maxBytes), true);
+                if (writer.BytesCommitted + writer.BytesPending > maxBytes)
+                    throw new InternalBufferOverflowException();
+            }
+        }
+        finally
+        {
+            _state.Depth = outerDepth;
+        }
+        writer.WriteEndArray();
+    }
 
-    public void Dispose() => (_taken, _maxBytes) = _outer;
+    public void Dispose() => _state = _outer;
+
+    private record struct State(int MaxBytes, int Used, int Depth, bool NeedReadBack, Exception? Failure);
 }
 
-/// <summary>Writes an <see cref="IEnumerable{T}"/> with the elements from <see cref="LazySequences"/>.</summary>
+/// <summary>Writes an <see cref="IEnumerable{T}"/>, which may be lazy.</summary>
 internal sealed class SequenceConverters : JsonConverterFactory
 {
-    public override bool CanConvert(Type typeToConvert) =>
-        typeToConvert.IsConstructedGenericType && typeToConvert.GetGenericTypeDefinition() == typeof(IEnumerable<>);
+    public static bool Handle(Type type) =>
+        type.IsConstructedGenericType && type.GetGenericTypeDefinition() == typeof(IEnumerable<>);
+
+    public override bool CanConvert(Type typeToConvert) => Handle(typeToConvert);
 
     public override JsonConverter CreateConverter(Type typeToConvert, JsonSerializerOptions options) =>
         (JsonConverter)Activator.CreateInstance(typeof(Of<>).MakeGenericType(typeToConvert.GenericTypeArguments))!;
 
     private sealed class Of<T> : JsonConverter<IEnumerable<T>>
     {
+        private readonly Action<object>? _check = MemberCheck.OfValue(typeof(T));
+
         public override IEnumerable<T>? Read(
             ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
             JsonSerializer.Deserialize<List<T>>(ref reader, options);
 
         public override void Write(Utf8JsonWriter writer, IEnumerable<T> value, JsonSerializerOptions options)
         {
-            var elements = LazySequences.Take(value);
-            JsonSerializer.Serialize(writer, elements as IReadOnlyCollection<T> ?? [.. elements], options);
+            if (LazySequences.IsLazy(value))
+                LazySequences.Write(writer, value, ShapeOf(options.GetTypeInfo(typeof(T))));
+            else
+                JsonSerializer.Serialize(writer, value as IReadOnlyCollection<T> ?? [.. value], options);
         }
+
+        private MessageShape ShapeOf(JsonTypeInfo element) =>
+            new("", element, Obstacles.None, LazySequences.NeedReadBack) { Check = _check };
     }
 }

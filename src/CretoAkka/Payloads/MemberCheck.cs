@@ -94,9 +94,9 @@ internal static class MemberCheck
 
     private static Action<object> Each<T>(Action<object>? check, bool mayBeNull) => all =>
     {
-        if (all is ImmutableArray<T> { IsDefault: true })
+        if (all is ImmutableArray<T> { IsDefault: true } || LazySequences.IsLazy((IEnumerable<T>)all))
             return;
-        foreach (var one in LazySequences.Take((IEnumerable<T>)all))
+        foreach (var one in (IEnumerable<T>)all)
             Check(one, check, mayBeNull);
     };
 

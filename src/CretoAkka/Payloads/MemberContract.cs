@@ -33,6 +33,8 @@ internal static class MemberContract
         type.PreferredPropertyObjectCreationHandling = null; // Populating would add to the elements of an initializer.
         foreach (var member in type.Properties)
             member.ObjectCreationHandling = null;
+        foreach (var member in type.Properties.Where(member => SequenceConverters.Handle(member.PropertyType)))
+            member.NumberHandling = null; // JSON allows it only beside its own converters.
         if (Singletons.InstanceOf(type.Type) is { } instance)
             type.CreateObject = instance;
         foreach (var member in type.Properties.Where(member => IsComputed(member) && Has<JsonIncludeAttribute>(member)))
@@ -72,7 +74,7 @@ internal static class MemberContract
         return StateFields.SentOf(type.Type).Except(carried).FirstOrDefault() is null
             && AkkaState.Of(type.Type).All(state => type.Properties.Any(member => Sends(member, state.Info)))
             && WrittenAccessors.Of(type.Type) is []
-            && !MessageHooks.AreIn(type.Type)
+            && !MessageHooks.NeedCheck(type.Type)
             && !(type.Type.IsValueType && type.Properties.Any(IsSetByConstructorOnly));
     }
 

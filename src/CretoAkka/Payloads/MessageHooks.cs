@@ -20,10 +20,9 @@ internal static class MessageHooks
         type.OnDeserialized += All(akka.OnDeserializedCallbacks);
     }
 
-    /// <summary>Returns whether a type has a method that may change it on its way.</summary>
-    public static bool AreIn(Type type) =>
-        type.GetInterfaces().Any(one => one.Name.StartsWith("IJsonOn", StringComparison.Ordinal))
-        || AkkaContractOf(type) is { OnDeserializingCallbacks.Count: > 0 } or { OnDeserializedCallbacks.Count: > 0 };
+    /// <summary>Returns whether a type has a method that may change it here, and would not on Akka.Remote.</summary>
+    public static bool NeedCheck(Type type) =>
+        type.GetInterfaces().Any(one => one.Name.StartsWith("IJsonOn", StringComparison.Ordinal));
 
     private static JsonObjectContract? AkkaContractOf(Type type) =>
         MemberTypes.IsOfFramework(type) ? null : AkkaState.ContractOf(type);

@@ -155,6 +155,7 @@ internal sealed class RefusalAdvice(MessageFormats formats, bool trustsPeers)
         var shape = json.Inspect(type);
         try
         {
+            LazySequences.ThrowFailure();
             if (shape.Obstacles.IsEmpty && message is not null)
                 MessageJson.Write(message, shape);
             return shape.Obstacles;

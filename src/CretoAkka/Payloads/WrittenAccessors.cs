@@ -10,6 +10,8 @@ namespace CretoAkka.Payloads;
 /// </summary>
 internal static class WrittenAccessors
 {
+    private const BindingFlags OfInstance = BindingFlags.Public | BindingFlags.Instance;
+
     private static readonly ConditionalWeakTable<Type, Accessors[]> Known = [];
 
     /// <summary>Returns the properties that take a value, and cannot be proven to return it unchanged.</summary>
@@ -17,18 +19,23 @@ internal static class WrittenAccessors
 
     private static Accessors[] Find(Type type)
     {
-        var parameters = type.GetConstructors().SelectMany(constructor => constructor.GetParameters())
+        var marked = Array.FindAll(type.GetConstructors(), IsMarked);
+        var parameters = (marked is [] ? type.GetConstructors() : marked).SelectMany(one => one.GetParameters())
             .Select(parameter => parameter.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
         var found =
-            from property in MemberTypes.IsOfFramework(type) ? [] : type.GetProperties()
+            from property in MemberTypes.IsOfFramework(type) ? [] : type.GetProperties(OfInstance)
             where !StateFields.IsAutoProperty(property) && property.GetIndexParameters() is []
-            where property.GetSetMethod() is { IsStatic: false } || parameters.Contains(property.Name)
+            where property.GetSetMethod() is not null || parameters.Contains(property.Name)
             where !StateFields.IsIgnored(property) && !AkkaJsonAttributes.IsIgnored(property)
             let stored = StoredBy(property.GetSetMethod())
             where stored is null || !OnlyLoads(property.GetGetMethod(), stored)
             select new Accessors(property, stored);
         return [.. found];
     }
+
+    // Both serializers have an attribute of this name.
+    private static bool IsMarked(ConstructorInfo constructor) =>
+        constructor.CustomAttributes.Any(one => one.AttributeType.Name == "JsonConstructorAttribute");
 
     private static FieldInfo? StoredBy(MethodInfo? setter) =>
         setter is null ? null : FieldStores.Of(setter)?.FirstOrDefault(store => store.Value == 0).Key;

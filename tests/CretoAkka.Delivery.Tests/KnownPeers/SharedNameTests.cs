@@ -38,7 +38,7 @@ public sealed class SharedNameTests : TwoNodes
     }
 
     [Fact]
-    public void A_new_pod_takes_the_name_of_a_silent_one_which_is_still_served_when_it_goes_on()
+    public void A_silent_pod_keeps_its_name_and_is_served_when_it_goes_on()
     {
         StartPod();
         Pass(1, () => Request(_pods[0]));
@@ -53,7 +53,22 @@ public sealed class SharedNameTests : TwoNodes
         Pass(10);
 
         Assert.All(_pods, pod => Assert.Equal(_sent[pod], pod.Received.Messages));
-        Assert.All(_requests.Where(one => _sent[_pods[1]].Contains(one.Request)), one => Assert.Equal("web", one.Peer));
+        Assert.All(_requests.Where(one => _sent[_pods[0]].Contains(one.Request)), one => Assert.Equal("web", one.Peer));
+    }
+
+    [Fact]
+    public void A_pod_that_restarts_at_another_address_at_once_keeps_its_name()
+    {
+        for (var start = 0; start < 3; start++)
+        {
+            StartPod();
+            Pass(1, () => Request(_pods[^1]));
+            _pods[^1].Kill();
+            Pass(0.1);
+        }
+
+        Assert.Equal(["web"], _requests.Select(request => request.Peer).Distinct());
+        Assert.All(_pods, pod => Assert.NotEmpty(pod.Received.Messages));
     }
 
     private void StartPod()

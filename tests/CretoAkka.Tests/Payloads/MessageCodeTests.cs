@@ -26,6 +26,44 @@ public sealed class MessageCodeTests : CodecTest
     }
 
     [Fact]
+    public void A_sequence_that_uses_one_buffer_for_all_elements_arrives_as_it_was_yielded()
+    {
+        var buffer = new byte[1];
+        var parts = Enumerable.Range(1, 3).Select(number =>
+        {
+            buffer[0] = (byte)number;
+            return buffer;
+        });
+
+        Assert.Equal([[1], [2], [3]], Pass(new Chunks(parts)).Parts);
+    }
+
+    [Fact]
+    public void A_getter_may_filter_a_lazy_sequence_but_not_change_it()
+    {
+        Assert.Equal(["a", "b"], Pass(new Filtered { Entries = Drain("a", "", "b") }).Entries);
+        AssertChanged(new Prefixed { Entries = Drain("a") });
+    }
+
+    [Fact]
+    public void The_elements_of_a_lazy_sequence_are_checked_like_any_others()
+    {
+        AssertChanged(new Doublings(Drain("a").Select(_ => new Doubling(1))));
+        AssertChanged(new Batch(Drain("\uD800")));
+    }
+
+    [Fact]
+    public void A_lazy_sequence_that_contains_its_message_is_refused() =>
+        Assert.Contains("nested too deeply", Refusal(Endless.Create()), StringComparison.Ordinal);
+
+    [Fact]
+    public void A_hook_that_Akka_would_run_may_change_the_message() => Assert.Equal([], Pass(new Versioned()).Tags!);
+
+    [Fact]
+    public void A_property_that_only_shares_its_name_with_a_parameter_is_not_compared() =>
+        Assert.Equal(5, Pass(new Lease(5)).End);
+
+    [Fact]
     public void A_query_that_is_sent_twice_is_enumerated_each_time()
     {
         var number = 0;
@@ -113,6 +151,46 @@ public sealed class MessageCodeTests : CodecTest
     private sealed record ComputedBatch(IEnumerable<string> Entries)
     {
         public bool HasEntries { get; } = Entries is not null;
+    }
+
+    private sealed record Chunks(IEnumerable<byte[]> Parts);
+
+    private sealed record Doublings(IEnumerable<Doubling> All);
+
+    private sealed record Endless(IEnumerable<Endless> Children)
+    {
+        public static Endless Create() => new(Drain("a").Select(_ => Create()));
+    }
+
+    private sealed record Filtered
+    {
+        public IEnumerable<string> Entries { get => field.Where(entry => entry.Length > 0); init; } = [];
+    }
+
+    private sealed record Prefixed
+    {
+        public IEnumerable<string> Entries { get => field.Select(entry => $"-{entry}"); init; } = [];
+    }
+
+    private sealed record Versioned
+    {
+        public List<string>? Tags { get; set; }
+
+        [OnDeserialized]
+        private void Upgrade(StreamingContext _) => Tags ??= [];
+    }
+
+    [method: JsonConstructor]
+    private sealed record Lease(long End)
+    {
+        private static long _now;
+
+        public Lease(TimeSpan remaining)
+            : this(_now + remaining.Ticks)
+        {
+        }
+
+        public TimeSpan Remaining => new(End - Interlocked.Increment(ref _now));
     }
 
     private sealed record Kinds(List<Lossy> All);

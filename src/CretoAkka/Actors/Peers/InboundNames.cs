@@ -59,13 +59,11 @@ internal sealed class InboundNames(PeerTable peers, NodeContext node)
     }
 
     // The pods of one client often share their settings, and under one name they would get each other's replies. A new
-    // session takes the name only from a client that has gone, as after a restart at another address.
+    // session takes the name only from a client whose connection has ended, as after a restart at another address.
     private bool IsOfOtherClient(Peer? holder, SessionProtocol.IInbound message) =>
         holder is { TakesMessages: false, Role.IsHeld: false, Origin.Address.Host: not null }
         && !peers.IsMember(holder.Id)
-        && (message is not SessionProtocol.Hello
-            || holder.Liveness.HeardAt is null
-            || !holder.IsSilent(node.Settings.Session.KeepAlive, node.Clock.Now));
+        && (message is not SessionProtocol.Hello || holder.Origin is not { IsDisconnected: true });
 
     // Returns whether a name belongs to another node than the sender, and the sender may well have the same. The first
     // unnamed node keeps its name. Only a hello says that its sender is unnamed, so a frame follows the latest hello.

@@ -27,23 +27,21 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
 
     // The connections over which this node may send.
     private readonly HashSet<(Address Address, bool IsInbound)> _connections = [];
-    private readonly AddressBook _book;
+    private readonly PeerTable _peers;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly DialBackCheck _dialBack = new(Context.GetLogger());
-    private readonly Func<PeerId, CircuitGate?> _find;
     private readonly Action<object> _publish;
 
     /// <summary>Returns the props of the actor. Its parent must be the supervisor, which receives the hints.</summary>
-    /// <param name="book">The addresses of the peers.</param>
-    /// <param name="find">Returns the gate of a peer; null if the peer is unknown.</param>
+    /// <param name="peers">The peers of this node.</param>
     /// <param name="publish">Publishes an event of the circuits.</param>
-    public static Props Props(AddressBook book, Func<PeerId, CircuitGate?> find, Action<object> publish) =>
-        Akka.Actor.Props.Create(() => new RemoteSensor(book, find, publish));
+    public static Props Props(PeerTable peers, Action<object> publish) =>
+        Akka.Actor.Props.Create(() => new RemoteSensor(peers, publish));
 
     /// <summary>Creates the sensor. Only <see cref="Props"/> should call this constructor.</summary>
-    public RemoteSensor(AddressBook book, Func<PeerId, CircuitGate?> find, Action<object> publish)
+    public RemoteSensor(PeerTable peers, Action<object> publish)
     {
-        (_book, _find, _publish) = (book, find, publish);
+        (_peers, _publish) = (peers, publish);
         Receive<Moved>(m => EndQuarantine(m.Peer));
         Receive<AssociatedEvent>(m => Associate(m.RemoteAddress, m.IsInbound));
         Receive<DisassociatedEvent>(m => Disassociate(m.RemoteAddress, m.IsInbound));
@@ -77,7 +75,7 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
     {
         if (address is null)
             return;
-        foreach (var peer in _book.At(address))
+        foreach (var peer in _peers.Addresses.At(address))
             Context.Parent.Tell(new ChannelProtocol.Hinted(peer, hint));
     }
 
@@ -93,14 +91,19 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
         if (!_usesPassiveConnections && isInbound)
             return;
         _connections.Remove((address, isInbound));
-        if (!_connections.Contains((address, !isInbound)))
-            Announce(address, isConnected: false);
+        if (_connections.Contains((address, !isInbound)))
+            return;
+        Announce(address, isConnected: false);
+        if (_peers.Addresses.At(address) is not [])
+            return;
+        foreach (var gate in _peers.Gates) // It may be the address of a client.
+            gate.Peer.OnDisconnected(address);
     }
 
     private void Announce(Address address, bool isConnected)
     {
-        foreach (var peer in _book.At(address))
-            _find(peer)?.Peer.Actor.Tell(new ChannelProtocol.AssociationChanged(isConnected), ActorRefs.NoSender);
+        foreach (var peer in _peers.Addresses.At(address))
+            _peers.Find(peer)?.Peer.Actor.Tell(new ChannelProtocol.AssociationChanged(isConnected), ActorRefs.NoSender);
     }
 
     private void Associate(Address address, bool isInbound)
@@ -112,9 +115,9 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
         }
         _dialBack.SetUnanswered(address, !_usesPassiveConnections && !_connections.Contains((address, false)));
         Hint(address, PeerHint.MayBeBack);
-        foreach (var peer in _book.At(address))
+        foreach (var peer in _peers.Addresses.At(address))
         {
-            if (_find(peer) is { Peer.Quarantine: not RemoteQuarantine.None })
+            if (_peers.Find(peer) is { Peer.Quarantine: not RemoteQuarantine.None })
                 Timers.StartSingleTimer(peer, new ConnectionAccepted(peer), AcceptedAfter);
         }
     }
@@ -124,10 +127,10 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
     private void Quarantine(Address address, bool byPeer)
     {
         Hint(address, PeerHint.MayBeGone);
-        foreach (var peer in _book.At(address))
+        foreach (var peer in _peers.Addresses.At(address))
         {
             Timers.Cancel(peer);
-            if (_find(peer) is not { Peer.Quarantine: RemoteQuarantine.None } gate)
+            if (_peers.Find(peer) is not { Peer.Quarantine: RemoteQuarantine.None } gate)
                 continue;
             gate.Peer.Quarantine = byPeer ? RemoteQuarantine.ByPeer : RemoteQuarantine.ByThisNode;
             _log.Error(
@@ -142,7 +145,7 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
     private void EndQuarantine(PeerId peer)
     {
         Timers.Cancel(peer);
-        if (_find(peer) is { } gate)
+        if (_peers.Find(peer) is { } gate)
             gate.Peer.Quarantine = RemoteQuarantine.None;
     }
 

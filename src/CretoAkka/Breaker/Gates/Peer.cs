@@ -172,9 +172,20 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
         _successor = null;
     }
 
-    /// <summary>Records the sender of a session that goes on without a hello, after the peer was removed.</summary>
-    public void OnSessionContinued(string name, Address? address) =>
+    /// <summary>Records the sender of a session that goes on without a hello, after a removal or a reconnect.</summary>
+    public void OnSessionContinued(string name, Address? address)
+    {
         _origin ??= new(name, address, IsUnnamed: false, KeepAlive: default);
+        if (_origin is { IsDisconnected: true } origin && origin.Address == address)
+            _origin = origin with { IsDisconnected = false };
+    }
+
+    /// <summary>Records that the last connection to an address has ended.</summary>
+    public void OnDisconnected(Address address)
+    {
+        if (_origin is { } origin && origin.Address == address)
+            Interlocked.CompareExchange(ref _origin, origin with { IsDisconnected = true }, origin);
+    }
 
     /// <summary>Records that the application reports the outcome of its own call.</summary>
     public void OnReported()
@@ -243,4 +254,8 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
 /// <param name="KeepAlive">How often the node checks an idle session.</param>
 /// <param name="Cluster">The node in its Akka.Cluster, if it follows one.</param>
 internal sealed record PeerOrigin(
-    string Name, Address? Address, bool IsUnnamed, TimeSpan KeepAlive, ClusterIdentity? Cluster = null);
+    string Name, Address? Address, bool IsUnnamed, TimeSpan KeepAlive, ClusterIdentity? Cluster = null)
+{
+    /// <summary>Whether the node is a client whose last connection has ended.</summary>
+    public bool IsDisconnected { get; init; }
+}

@@ -34,4 +34,22 @@ public sealed class FullLinkTests
         Assert.Equal(Enumerable.Range(0, 20), b.Received.Messages.OfType<int>());
         Assert.InRange(a.Circuits.GetMessages("b").Queued, 1, 2500);
     }
+
+    [Fact]
+    public void A_state_that_is_superseded_every_second_gets_its_share_too()
+    {
+        using var network = new VirtualNetwork { Seed = 1 };
+        var (a, b) = (network.Start("a"), network.Start("b"));
+        network.Introduce();
+        network.Pass(Seconds(3));
+        var (freeAt, batch) = (TimeSpan.Zero, new byte[20_000]);
+        network.Wire("a", "b").Delay = _ => (freeAt = Core.Times.Max(freeAt, network.Now) + Ms(20)) - network.Now;
+        for (var i = 0; i < 3000; i++)
+            a.Circuits.Send("b", batch);
+
+        for (var i = 0; i < 10; i++, network.Pass(Seconds(1)))
+            a.Circuits.Send("b", i, new() { Class = MessageClass.Bulk, SupersedeKey = "state" });
+
+        Assert.InRange(b.Received.Messages.OfType<int>().Count(), 2, 5);
+    }
 }

@@ -15,11 +15,17 @@ internal sealed class ApplicationStop : ReceiveActor
     public ApplicationStop()
     {
         var system = (ExtendedActorSystem)Context.System;
+        // Akka does the same before it stops these actors.
+        if (!system.Settings.LogDeadLettersDuringShutdown
+            && LiveActor.ChildrenOf(system.SystemGuardian).FirstOrDefault(IsDeadLetterListener) is { } listener)
+            system.EventStream.Unsubscribe(listener);
         var actors = LiveActor.ChildrenOf(system.Guardian).Where(one => !SupervisorName.Is(one.Path.Name)).ToList();
         actors.ForEach(actor => system.Stop(Context.Watch(actor)));
         Receive<Terminated>(_ => Await(_running - 1));
         Await(actors.Count);
     }
+
+    private static bool IsDeadLetterListener(IActorRef actor) => actor.Path.Name == "deadLetterListener";
 
     private void Await(int running)
     {
