@@ -28,11 +28,21 @@ internal readonly struct LazySequences : IDisposable
     /// <summary>Returns whether a sequence may compute its elements while it is enumerated.</summary>
     public static bool IsLazy<T>(IEnumerable<T> sequence) => sequence is not (IReadOnlyCollection<T> or ICollection<T>);
 
-    /// <inheritdoc cref="IsLazy{T}"/>
-    public static bool IsLazy(Type sequence) => !Array.Exists(
-        sequence.GetInterfaces(),
-        one => one.IsGenericType && one.GetGenericTypeDefinition() is var open
-            && (open == typeof(IReadOnlyCollection<>) || open == typeof(ICollection<>)));
+    /// <summary>Judges the copy of a lazy sequence, which may be used up. Null if both can be compared.</summary>
+    public static bool? HasArrived(object sent, object copy)
+    {
+        if (Used == 0 || !IsLazy(sent.GetType()))
+            return null;
+        // If it was written, the copy is a list that was read, or a query that a getter makes of such a list.
+        return _state.Copies?.Contains(copy) == true || IsLazy(copy.GetType());
+    }
+
+    /// <summary>Records a sequence that was read, if this thread is checking what it has written.</summary>
+    public static void OnRead(object? copy)
+    {
+        if (Used > 0 && copy is not null)
+            (_state.Copies ??= new(ReferenceEqualityComparer.Instance)).Add(copy);
+    }
 
     /// <summary>Keeps the reason why a message was not written, if a second attempt could not find it again.</summary>
     public static void KeepFailure(Exception failure) => _state.Failure = Used > 0 ? failure : null;
@@ -71,7 +81,13 @@ internal readonly struct LazySequences : IDisposable
 
     public void Dispose() => _state = _outer;
 
-    private record struct State(int MaxBytes, int Used, int Depth, bool NeedReadBack, Exception? Failure);
+    private static bool IsLazy(Type sequence) => !Array.Exists(
+        sequence.GetInterfaces(),
+        one => one.IsGenericType && one.GetGenericTypeDefinition() is var open
+            && (open == typeof(IReadOnlyCollection<>) || open == typeof(ICollection<>)));
+
+    private record struct State(
+        int MaxBytes, int Used, int Depth, bool NeedReadBack, Exception? Failure, HashSet<object>? Copies);
 }
 
 /// <summary>Writes an <see cref="IEnumerable{T}"/>, which may be lazy.</summary>
@@ -90,8 +106,12 @@ internal sealed class SequenceConverters : JsonConverterFactory
         private readonly Action<object>? _check = MemberCheck.OfValue(typeof(T));
 
         public override IEnumerable<T>? Read(
-            ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-            JsonSerializer.Deserialize<List<T>>(ref reader, options);
+            ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+        {
+            var list = JsonSerializer.Deserialize<List<T>>(ref reader, options);
+            LazySequences.OnRead(list);
+            return list;
+        }
 
         public override void Write(Utf8JsonWriter writer, IEnumerable<T> value, JsonSerializerOptions options)
         {

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Newtonsoft.Json.Serialization;
 
@@ -9,6 +10,9 @@ namespace CretoAkka.Payloads;
 /// </summary>
 internal static class MessageHooks
 {
+    [ThreadStatic]
+    private static bool _areSkipped;
+
     /// <summary>Adds the methods with attributes to a contract, which already has those of the interfaces.</summary>
     public static void Add(JsonTypeInfo type)
     {
@@ -24,9 +28,27 @@ internal static class MessageHooks
     public static bool NeedCheck(Type type) =>
         type.GetInterfaces().Any(one => one.Name.StartsWith("IJsonOn", StringComparison.Ordinal));
 
+    /// <summary>Reads a message without the methods with attributes.</summary>
+    public static object ReadWithout(byte[] written, JsonTypeInfo type)
+    {
+        _areSkipped = true;
+        try
+        {
+            return JsonSerializer.Deserialize(written, type)!;
+        }
+        finally
+        {
+            _areSkipped = false;
+        }
+    }
+
     private static JsonObjectContract? AkkaContractOf(Type type) =>
         MemberTypes.IsOfFramework(type) ? null : AkkaState.ContractOf(type);
 
     private static Action<object>? All(IList<SerializationCallback> callbacks) =>
-        callbacks.Aggregate((Action<object>?)null, (all, callback) => all + (message => callback(message, default)));
+        callbacks.Count == 0 ? null : message =>
+        {
+            foreach (var callback in _areSkipped ? [] : callbacks)
+                callback(message, default);
+        };
 }

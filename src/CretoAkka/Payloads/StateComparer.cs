@@ -45,8 +45,7 @@ internal sealed class StateComparer
         _ when sent is ValueType or string && IsSimple(sent.GetType()) => sent.Equals(read),
         _ when MemberTypes.IsDefaultArray(sent) || MemberTypes.IsDefaultArray(read) => sent.Equals(read),
         (IDictionary a, IDictionary b) => HaveEqualEntries(a, b),
-        (IEnumerable, _) when LazySequences.Used > 0 && LazySequences.IsLazy(sent.GetType()) => true, // It is used up.
-        (IEnumerable a, IEnumerable b) => HaveEqualElements(a, b),
+        (IEnumerable a, IEnumerable b) => LazySequences.HasArrived(a, b) ?? HaveEqualElements(a, b),
         _ when sent.GetType() != read.GetType() => false,
         _ => (MemberTypes.IsOfRuntime(sent.GetType()) && sent.Equals(read)) || HaveEqualFields(sent, read),
     };

@@ -57,7 +57,15 @@ public sealed class MessageCodeTests : CodecTest
         Assert.Contains("nested too deeply", Refusal(Endless.Create()), StringComparison.Ordinal);
 
     [Fact]
-    public void A_hook_that_Akka_would_run_may_change_the_message() => Assert.Equal([], Pass(new Versioned()).Tags!);
+    public void A_hook_that_Akka_would_run_may_change_the_message()
+    {
+        Assert.Equal([], Pass(new Versioned()).Tags!);
+        Assert.Equal([], Pass(new Computed(new())).Inner.Tags!);
+    }
+
+    [Fact]
+    public void A_lazy_sequence_that_is_not_serialized_is_missed_beside_one_that_is() =>
+        AssertChanged(new Extended(Drain("a")).With(Drain("b")));
 
     [Fact]
     public void A_property_that_only_shares_its_name_with_a_parameter_is_not_compared() =>
@@ -170,6 +178,24 @@ public sealed class MessageCodeTests : CodecTest
     private sealed record Prefixed
     {
         public IEnumerable<string> Entries { get => field.Select(entry => $"-{entry}"); init; } = [];
+    }
+
+    private sealed class Extended(IEnumerable<string> entries)
+    {
+        public IEnumerable<string> Entries { get; } = entries;
+
+        public IEnumerable<string> More { get; private set; } = [];
+
+        public Extended With(IEnumerable<string> more)
+        {
+            More = more;
+            return this;
+        }
+    }
+
+    private sealed record Computed(Versioned Inner)
+    {
+        public bool HasInner { get; } = Inner is not null;
     }
 
     private sealed record Versioned
