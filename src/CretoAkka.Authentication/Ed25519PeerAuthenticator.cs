@@ -1,4 +1,4 @@
-using System.Collections.Frozen;
+using System.Collections.Concurrent;
 using System.Globalization;
 using NSec.Cryptography;
 
@@ -9,8 +9,8 @@ namespace CretoAkka.Authentication;
 /// </summary>
 /// <remarks>
 /// Assign an instance to <see cref="PeerCircuitsSetup.Authenticator"/> on every node. The nodes must know each other's
-/// public keys in advance, just as they know the membership. The keys of an instance are fixed: to change them, create
-/// another instance.
+/// public keys in advance, just as they know the membership. While the node runs, change them with
+/// <see cref="SetPublicKey"/> and <see cref="RemovePublicKey"/>.
 /// </remarks>
 /// <example>
 /// <code>
@@ -24,9 +24,10 @@ public sealed class Ed25519PeerAuthenticator : IPeerAuthenticator, IDisposable
 {
     private static readonly SignatureAlgorithm Algorithm = SignatureAlgorithm.Ed25519;
 
-    private readonly FrozenDictionary<PeerId, PublicKey> _peers;
+    private readonly ConcurrentDictionary<PeerId, PublicKey> _peers;
     private readonly Key _own;
     private readonly bool _ownsKey;
+    private long _keysVersion;
 
     /// <summary>Creates an authenticator from keys as bytes.</summary>
     /// <param name="privateKey">The private key of this node: 32 bytes, as RFC 8032 defines it. It is copied.</param>
@@ -38,7 +39,7 @@ public sealed class Ed25519PeerAuthenticator : IPeerAuthenticator, IDisposable
         ReadOnlySpan<byte> privateKey, IReadOnlyDictionary<PeerId, byte[]> publicKeys)
     {
         ArgumentNullException.ThrowIfNull(publicKeys);
-        _peers = publicKeys.ToFrozenDictionary(pair => pair.Key, pair => PublicKeyOf(pair.Key, pair.Value));
+        _peers = new(publicKeys.ToDictionary(pair => pair.Key, pair => PublicKeyOf(pair.Key, pair.Value)));
         _own = PrivateKeyOf(privateKey);
         _ownsKey = true;
     }
@@ -63,9 +64,12 @@ public sealed class Ed25519PeerAuthenticator : IPeerAuthenticator, IDisposable
                 throw new ArgumentException(
                     $"The public key of peer '{peer}' is not an Ed25519 key.", nameof(publicKeys));
         }
-        _peers = publicKeys.ToFrozenDictionary();
+        _peers = new(publicKeys);
         _own = privateKey;
     }
+
+    /// <inheritdoc/>
+    public long KeysVersion => Volatile.Read(ref _keysVersion);
 
     /// <summary>
     /// Creates a new key pair for one node. Each key has 32 bytes. Keep the private key on that node, and give the
@@ -76,6 +80,26 @@ public sealed class Ed25519PeerAuthenticator : IPeerAuthenticator, IDisposable
         var exportable = new KeyCreationParameters { ExportPolicy = KeyExportPolicies.AllowPlaintextExport };
         using var key = Key.Create(Algorithm, exportable);
         return (key.Export(KeyBlobFormat.RawPrivateKey), key.Export(KeyBlobFormat.RawPublicKey));
+    }
+
+    /// <summary>Adds or replaces the public key of a peer. The sessions that a replaced key has proved end.</summary>
+    /// <param name="peer">The name of the peer.</param>
+    /// <param name="publicKey">Its public key: 32 bytes.</param>
+    /// <exception cref="ArgumentException">The key has the wrong length or is not valid.</exception>
+    public void SetPublicKey(PeerId peer, byte[] publicKey)
+    {
+        _peers[peer] = PublicKeyOf(peer, publicKey);
+        Interlocked.Increment(ref _keysVersion);
+    }
+
+    /// <summary>Removes the public key of a peer. Its sessions end, and it can open no new one.</summary>
+    /// <param name="peer">The name of the peer.</param>
+    /// <returns>Whether the peer had a key.</returns>
+    public bool RemovePublicKey(PeerId peer)
+    {
+        var hadKey = _peers.TryRemove(peer, out _);
+        Interlocked.Increment(ref _keysVersion);
+        return hadKey;
     }
 
     /// <inheritdoc/>

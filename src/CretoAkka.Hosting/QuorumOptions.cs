@@ -47,6 +47,12 @@ public sealed class QuorumOptions
     public int? MaxUnknownPeers { get; set; }
 
     /// <summary>
+    /// Whether this node may be missing from <c>Members</c>. It is then a learner, which has no vote. Default false.
+    /// Key <c>learner</c>.
+    /// </summary>
+    public bool? Learner { get; set; }
+
+    /// <summary>
     /// The version number of the membership in <c>Members</c>, at least 0. A later membership has a higher number. Key
     /// <c>epoch</c>.
     /// </summary>

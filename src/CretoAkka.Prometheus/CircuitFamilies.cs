@@ -33,6 +33,11 @@ internal sealed class CircuitFamilies
             "Seconds until a call ended or a session's marker was acknowledged, by outcome.",
             LatencyLabels,
             new HistogramConfiguration { Buckets = Buckets, ExemplarBehavior = Exemplars.Behavior });
+        QuorumAsks = metrics.CreateHistogram(
+            "circuit_breaker_quorum_ask_duration_seconds",
+            "Seconds until a call of AskQuorum ended, by outcome.",
+            ["outcome"],
+            new HistogramConfiguration { Buckets = Buckets });
     }
 
     /// <summary>The metrics of peers. Their first label is the peer.</summary>
@@ -60,6 +65,8 @@ internal sealed class CircuitFamilies
     public MetricTable<NodeFacts> Node { get; }
 
     public Histogram Latency { get; }
+
+    public Histogram QuorumAsks { get; }
 }
 
 /// <summary>Attaches the trace id of a traced call to its latency sample, as an exemplar.</summary>

@@ -50,6 +50,8 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
     /// <summary>The value of <c>peer_id</c> for the series that peers without their own series share.</summary>
     public const string SharedLabel = "other";
 
+    private static readonly string[] Outcomes = [.. Enum.GetValues<QuorumOutcome>().Select(MetricWords.Of)];
+
     private readonly Lock _lock = new();
     private readonly Dictionary<PeerId, ExportedPeer> _peers = [];
     private readonly CircuitFamilies _families;
@@ -140,6 +142,13 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
         }
     }
 
+    /// <inheritdoc/>
+    public void ObserveQuorumAsk(TimeSpan duration, QuorumOutcome outcome)
+    {
+        if (_isEnabled)
+            _families.QuorumAsks.WithLabels(Outcomes[(int)outcome]).Observe(duration.TotalSeconds);
+    }
+
     /// <summary>
     /// Adds the series of a peer. If the peer already has series, they are removed and start again at 0.
     /// </summary>
@@ -191,6 +200,7 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
             _detailed = 0;
             _snapshot = null;
             _shared.Remove();
+            Array.ForEach(Outcomes, outcome => _families.QuorumAsks.RemoveLabelled(outcome));
             _node?.Remove();
             _node = null;
         }

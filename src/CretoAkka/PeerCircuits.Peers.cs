@@ -143,7 +143,13 @@ public sealed partial class PeerCircuits
     }
 
     /// <summary>Returns a report on every peer, ordered by name.</summary>
-    public IReadOnlyList<PeerReport> GetPeers() => [.. _peers.Gates.Select(Report)];
+    public IReadOnlyList<PeerReport> GetPeers()
+    {
+        CircuitGate[] gates;
+        using (_peers.HoldStill())
+            gates = [.. _peers.Gates];
+        return [.. gates.Select(Report)];
+    }
 
     /// <summary>Returns a report on one peer, or null if the peer is unknown.</summary>
     public PeerReport? FindPeer(PeerId peer) => _peers.Find(peer) is { } gate ? Report(gate) : null;

@@ -68,8 +68,8 @@ public sealed partial class PeerCircuits
     /// <remarks>
     /// <para>
     /// These settings can change while the node runs: the section <c>creto.circuit-breaker</c> except <c>fallback</c>;
-    /// the section <c>creto.dashboard</c>; and <c>epoch</c>, <c>members</c>, <c>max-open</c>, <c>margin</c> and
-    /// <c>max-unknown-peers</c> of <c>creto.quorum</c>. A change of the members needs a higher epoch.
+    /// the section <c>creto.dashboard</c>; and <c>epoch</c>, <c>members</c>, <c>learner</c>, <c>max-open</c>,
+    /// <c>margin</c> and <c>max-unknown-peers</c> of <c>creto.quorum</c>. A change of the members needs a higher epoch.
     /// </para>
     /// <para>
     /// Settings that a peer got from <see cref="UpdateSettings(PeerId, PeerSettings)"/> are kept. One log entry lists
@@ -121,9 +121,7 @@ public sealed partial class PeerCircuits
         var refused = changes.Where(change => change.IsReadAtStart).Select(Refusal).ToImmutableArray();
         if (!refused.IsEmpty)
             throw new CretoConfigurationException(refused);
-        if (MembershipOf(settings) is { } membership)
-            Declare(membership);
-        _peers.Updates.ReplaceSettings(settings);
+        Apply(MembershipOf(settings), settings);
         _log.Warning("Settings changed: {Changes}", string.Join(", ", changes));
         return true;
     }

@@ -29,7 +29,7 @@ public sealed class FoldersTests
         "Gates", "Latency", // Breaker
         "Logs", "Queues", "References", "Transports", "Sessions", "Channels", // Link
         "Quorums", "Fallback", "Circuits", "Peers", // Actors
-        "Calls", "",
+        "Calls", "Asks", "",
     ];
 
     // The released CretoConfiguration.CreateNode starts the circuits, which in turn read the configuration.

@@ -40,6 +40,7 @@ internal static class ProjectReferences
         ["HostedNode"] = ["CretoAkka.Hosting"],
         ["OwnConnections"] = ["CretoAkka"],
         ["RaftNode"] = ["CretoAkka.Http"],
+        ["Register"] = ["CretoAkka"],
     };
 
     private static readonly string[] Pure = ["CretoAkka.Core", "CretoAkka.Pbft"];

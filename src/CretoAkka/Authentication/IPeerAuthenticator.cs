@@ -14,6 +14,12 @@ namespace CretoAkka.Authentication;
 public interface IPeerAuthenticator
 {
     /// <summary>
+    /// A number that must change after the key of any peer was replaced or removed. Each session is then verified
+    /// again, and ends if its key is no longer valid. Must be fast. The default, for fixed keys, is always 0.
+    /// </summary>
+    long KeysVersion => 0;
+
+    /// <summary>
     /// Returns whether the key of a peer is known. A peer without a known key gets no session. Must be fast.
     /// </summary>
     bool Knows(PeerId peer);

@@ -71,7 +71,7 @@ internal sealed class NodeAuthentication(
             "they are not authenticated, but this node has keys. Give keys to all nodes, or to none",
         AuthenticationFailure.NoAuthenticator =>
             "they are authenticated, but this node has no keys. Give keys to all nodes, or to none",
-        AuthenticationFailure.NoKey => "this node does not have its public key. Add the key, and restart this node",
+        AuthenticationFailure.NoKey => "this node does not have its public key. Add the key with SetPublicKey",
         _ => "their signature or code is wrong. Another node sent them, or they belong to a session that has ended. If "
             + "that peer is never heard, check that its private key fits the public key that this node has for it",
     };

@@ -476,6 +476,12 @@ public sealed record QuorumSettings
     public required int MaxUnknownPeers { get; init; }
 
     /// <summary>
+    /// Whether this node may be missing from <c>Members</c>. It is then a learner, which has no vote. Key
+    /// <c>learner</c>.
+    /// </summary>
+    public bool Learner { get; init; }
+
+    /// <summary>
     /// The version number of the membership in <c>Members</c>, at least 0. A later membership has a higher number. Key
     /// <c>epoch</c>.
     /// </summary>
@@ -497,6 +503,7 @@ public sealed record QuorumSettings
             && LocalIsolationWindow == other.LocalIsolationWindow
             && RetainRecord == other.RetainRecord
             && MaxUnknownPeers == other.MaxUnknownPeers
+            && Learner == other.Learner
             && Epoch == other.Epoch
             && Members.Count == other.Members.Count
             && Members.All(m => other.Members.TryGetValue(m.Key, out var weight) && weight == m.Value));

@@ -16,6 +16,7 @@ internal sealed class CircuitMeter : IDisposable
 
     private readonly Meter _meter;
     private readonly Histogram<double> _latency;
+    private readonly Histogram<double> _quorumAsks;
     private readonly MeteredPeers _peers;
 
     /// <summary>Creates all instruments.</summary>
@@ -39,6 +40,9 @@ internal sealed class CircuitMeter : IDisposable
         _latency = _meter.CreateHistogram(
             "circuit_breaker.latency", "s", "Time until a call ended or a session's marker was acknowledged.",
             advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = Buckets });
+        _quorumAsks = _meter.CreateHistogram(
+            "circuit_breaker.quorum_ask_duration", "s", "Time until a call of AskQuorum ended.",
+            advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = Buckets });
         foreach (var series in PeerCatalogue.All.Index().GroupBy(line => line.Item.Name))
         {
             int[] lines = [.. series.Select(line => line.Index)];
@@ -56,6 +60,12 @@ internal sealed class CircuitMeter : IDisposable
 
     /// <summary>Removes a peer.</summary>
     public void Remove(PeerId peer) => _peers.Remove(peer);
+
+    public void ObserveQuorumAsk(TimeSpan duration, QuorumOutcome outcome)
+    {
+        if (_quorumAsks.Enabled)
+            _quorumAsks.Record(duration.TotalSeconds, KeyValuePair.Create("outcome", (object?)MetricWords.Of(outcome)));
+    }
 
     public void Dispose() => _meter.Dispose();
 

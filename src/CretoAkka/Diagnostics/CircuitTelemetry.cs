@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Metrics;
 
 namespace CretoAkka.Diagnostics;
 
@@ -11,14 +12,15 @@ namespace CretoAkka.Diagnostics;
 /// <remarks>
 /// <para>
 /// The meter has the instruments of <see cref="Metrics.PeerCatalogue"/> and <see cref="Metrics.NodeCatalogue"/>, under
-/// shorter names (<c>circuit_breaker_trips_total</c> is <c>circuit_breaker.trips</c>), and the histogram
-/// <c>circuit_breaker.latency</c> in seconds. The meter exists only if <c>creto.metrics.enabled</c> is on. Each actor
+/// shorter names (<c>circuit_breaker_trips_total</c> is <c>circuit_breaker.trips</c>), and two histograms in
+/// seconds. The meter exists only if <c>creto.metrics.enabled</c> is on. Each actor
 /// system has its own meter, with the name of the node in the tag <c>creto.node</c>. Each named instance of circuits
 /// also has its own meter, with the instance's name in the tag <c>creto.instance</c>.
 /// </para>
 /// <para>
 /// The activity <c>circuit.call</c> covers one call to a peer, including its operation; permits and messages have no
-/// activity. The activity <c>circuit.transition</c> marks a change of a circuit's state.
+/// activity. The activity <c>circuit.transition</c> marks a change of a circuit's state, and
+/// <c>circuit.ask_quorum</c> covers one call of <c>AskQuorum</c>.
 /// </para>
 /// <para>
 /// Without listeners, the meter and the activities cost nothing. A listener that throws does not affect the circuits.
@@ -50,6 +52,40 @@ internal static class CircuitTelemetry
             AmbientActivity.Restore(caller); // A listener threw, perhaps after the activity had begun.
             return null;
         }
+    }
+
+    /// <summary>Starts the activity of a call of <c>AskQuorum</c>. The caller's own activity stays current.</summary>
+    public static Activity? AskQuorum(Type request)
+    {
+        if (!Source.HasListeners())
+            return null;
+        var caller = AmbientActivity.Capture();
+        try
+        {
+            return Source.StartActivity("circuit.ask_quorum", ActivityKind.Client)
+                ?.SetTag("creto.request", TypeNames.Of(request));
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return null; // A listener threw.
+        }
+        finally
+        {
+            AmbientActivity.Restore(caller);
+        }
+    }
+
+    /// <summary>Ends the activity of a call of <c>AskQuorum</c>, on any thread.</summary>
+    public static void EndAskQuorum(Activity? activity, QuorumOutcome outcome)
+    {
+        if (activity is null)
+            return;
+        var before = AmbientActivity.Capture();
+        activity.SetTag("creto.outcome", outcome.ToString());
+        if (outcome is QuorumOutcome.Impossible or QuorumOutcome.Timeout)
+            activity.SetStatus(ActivityStatusCode.Error, outcome.ToString());
+        Stop(activity);
+        AmbientActivity.Restore(before);
     }
 
     /// <summary>Ends an activity.</summary>

@@ -34,6 +34,15 @@ public interface ICircuitMetrics
     {
     }
 
+    /// <summary>
+    /// Records the duration of a call of <see cref="PeerCircuits.AskQuorum"/>. The default does nothing.
+    /// </summary>
+    /// <param name="duration">The time from the start of the call to its outcome.</param>
+    /// <param name="outcome">How the call ended.</param>
+    void ObserveQuorumAsk(TimeSpan duration, QuorumOutcome outcome)
+    {
+    }
+
     /// <summary>Starts exporting the metrics of a peer.</summary>
     /// <param name="peer">The name of the peer.</param>
     /// <param name="facts">

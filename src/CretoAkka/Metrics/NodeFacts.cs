@@ -29,6 +29,9 @@ public sealed record NodeFacts
     /// </summary>
     public long Strangers { get; init; }
 
+    /// <summary>The number of calls of <see cref="PeerCircuits.AskQuorum"/> that have ended, by outcome.</summary>
+    public Counts<QuorumOutcome> QuorumAsks { get; init; }
+
     /// <summary>
     /// The total weight of the suspected members. A suspected member is failing, but is not isolated because the
     /// isolation budget does not allow it.

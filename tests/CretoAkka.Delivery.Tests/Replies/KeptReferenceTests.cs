@@ -74,7 +74,8 @@ public sealed class KeptReferenceTests : TwoNodes
         A.Circuits.SetMembership(1, ["a", "node-2"]);
         A.Circuits.RemovePeer("node-3");
 
-        var refusal = Assert.Throws<PeerLimitException>(() => A.Circuits.GetActor(name));
+        var refusal = Assert.Throws<PeerLimitException>(
+            () => A.Circuits.ReportEvidence(name, Quorums.EvidenceKind.Equivocation));
 
         Assert.Contains(advice, refusal.Message, StringComparison.Ordinal);
     }

@@ -38,8 +38,8 @@ public sealed class TutorialTests(PackageFeed feed)
     {
         await reader.FollowAsync();
         await reader.TypeAsync("size large");
-        await reader.Nodes["node-1"].SaysAsync("node-2 votes for");
-        await reader.Nodes["node-1"].SaysAsync("node-3 votes for");
+        await reader.Nodes["node-2"].SaysAsync("Decided size");
+        await reader.Nodes["node-3"].SaysAsync("Decided size");
         await reader.StopAsync("node-3");
         await reader.SeesAsync("node-1");
         await reader.SeesInBrowserAsync("http://127.0.0.1:5101/metrics");

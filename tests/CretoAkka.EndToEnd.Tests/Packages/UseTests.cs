@@ -6,9 +6,9 @@ namespace CretoAkka.EndToEnd.Tests.Packages;
 [Collection("packages")]
 public sealed class UseTests(PackageFeed feed)
 {
-    private const string Arrived = "Accepted { Number = 2 }";
+    private const string Elected = "Elected by node-1 and node-2";
 
-    private static readonly string[] ShownPorts = ["2551", "2552", "5101", "5102"];
+    private static readonly string[] ShownPorts = ["2551", "2552", "2553", "5101", "5102"];
 
     [Fact]
     public async Task A_node_of_the_template_talks_to_a_second_one_beside_it()
@@ -55,7 +55,7 @@ public sealed class UseTests(PackageFeed feed)
         await AddPackageAsync(folder);
 
         await using var program = Command.StartDotNet(folder, "run");
-        await program.SaysAsync(Arrived);
+        await program.SaysAsync(Elected);
     }
 
     [Fact]
@@ -80,7 +80,7 @@ public sealed class UseTests(PackageFeed feed)
         await ReadmeAsync(folder, "dotnet add reference");
 
         await using var program = Command.StartDotNet(folder, "run");
-        await program.SaysAsync(Arrived);
+        await program.SaysAsync(Elected);
     }
 
     [Fact]

@@ -132,6 +132,17 @@ public sealed class SamplesTests
     }
 
     [Fact]
+    public async Task The_register_works_with_a_majority_and_says_why_it_fails_without_one()
+    {
+        await using var sample = BuiltSample.Start("Register");
+
+        Assert.Equal(0, await sample.ExitAsync());
+        Assert.Matches(
+            "node-2 reads blue\nWithout node-3, node-1 reads red\nWithout node-2 either: .* node-2: it has not",
+            string.Join('\n', sample.Lines));
+    }
+
+    [Fact]
     public async Task Calls_go_to_the_best_of_the_others_at_once_when_a_circuit_is_open()
     {
         await using var client = BuiltSample.Start("CallingClient");

@@ -22,6 +22,18 @@ public sealed class LifetimeTests
     }
 
     [Fact]
+    public async Task The_times_of_AskQuorum_are_exported_by_outcome_until_the_export_is_disposed()
+    {
+        using var world = new World();
+
+        world.Metrics.ObserveQuorumAsk(TimeSpan.FromSeconds(2), QuorumOutcome.Timeout);
+
+        Assert.Equal("2", await world.Value("circuit_breaker_quorum_ask_duration_seconds_sum{outcome=\"timeout\"}"));
+        world.Metrics.Dispose();
+        Assert.Empty(await world.Samples());
+    }
+
+    [Fact]
     public async Task A_peer_that_comes_back_starts_at_zero_and_counts_again()
     {
         using var world = new World();

@@ -20,7 +20,8 @@ public sealed class MembersWithoutThisNodeTests
 
         Assert.Equal(
             "the configuration: creto.quorum.members is \"node-1, node-2\"; expected this node among them, stranger, "
-            + "the actor system's name, because creto.node is empty.",
+            + "the actor system's name, because creto.node is empty"
+            + "; or creto.quorum.learner = on if this node has no vote.",
             refused.Message);
         Assert.Equal("creto.quorum.members", Assert.Single(refused.Problems).Key);
     }
@@ -35,7 +36,7 @@ public sealed class MembersWithoutThisNodeTests
 
         Assert.Equal(
             "the settings: creto.quorum.members is \"node-1, node-2\"; expected this node among them, nobody, "
-            + "which is creto.node.",
+            + "which is creto.node; or creto.quorum.learner = on if this node has no vote.",
             refused.Message);
     }
 

@@ -144,7 +144,8 @@ public sealed class QuorumSectionTests
     [Fact]
     public void A_node_that_is_no_member_is_refused_where_its_name_is_written() => Assert.Equal(
         "node.conf:2:10: creto.node is node-9; "
-        + "expected the name of a member, one of creto.quorum.members.",
+        + "expected the name of a member, one of creto.quorum.members"
+        + "; or creto.quorum.learner = on if this node has no vote.",
         Texts.Sentence("creto {\n  node = node-9\n  quorum.members { node-1 = 1, node-2 = 1 }\n}"));
 
     [Fact]

@@ -79,6 +79,7 @@ public sealed class ReferenceTests
         { "quorum.local-isolation-window", "3s" },
         { "quorum.retain-record", "11m" },
         { "quorum.max-unknown-peers", "1" },
+        { "quorum.learner", "on" },
         { "quorum.epoch", "1" },
         { "metrics.enabled", "off" },
         { "metrics.max-peers", "999" },

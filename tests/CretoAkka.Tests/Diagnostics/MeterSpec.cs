@@ -37,6 +37,19 @@ public sealed class MeterSpec : CircuitTestKit
     }
 
     [Fact]
+    public async Task A_call_of_AskQuorum_is_timed_and_counted_by_its_outcome()
+    {
+        Circuits.SetMembership(1, ["a"]);
+
+        await Assert.ThrowsAsync<NoQuorumException>(() => Circuits.AskQuorum<int>("request"));
+
+        Assert.Equal("outcome=impossible", _heard.Single(one => one.Instrument.Unit == "s").Tags);
+        Read();
+        Assert.Equal(1, Heard("circuit_breaker.quorum_asks", "outcome=impossible"));
+        Assert.Equal(0, Heard("circuit_breaker.quorum_asks", "outcome=reached"));
+    }
+
+    [Fact]
     public void The_meter_has_every_series_of_the_catalogues_with_the_values_of_the_peer()
     {
         Circuits.AddPeer("a");

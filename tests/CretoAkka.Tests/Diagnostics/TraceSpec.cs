@@ -33,6 +33,22 @@ public sealed class TraceSpec : CircuitTestKit
     }
 
     [Fact]
+    public async Task A_call_of_AskQuorum_is_an_activity_with_its_outcome()
+    {
+        using var listener = Listen();
+        using var outer = new Activity("request").Start();
+        Circuits.SetMembership(1, [Peer]);
+
+        var call = Circuits.AskQuorum<int>("request");
+        Assert.Same(outer, Activity.Current);
+        await Assert.ThrowsAsync<CretoAkka.Quorums.NoQuorumException>(() => call);
+
+        var asked = Assert.Single(_stopped);
+        Assert.Equal(("circuit.ask_quorum", outer.SpanId), (asked.OperationName, asked.ParentSpanId));
+        Assert.Equal(("Impossible", ActivityStatusCode.Error), (asked.GetTagItem("creto.outcome"), asked.Status));
+    }
+
+    [Fact]
     public async Task A_call_that_fails_later_ends_its_activity_then_and_its_caller_goes_on_in_its_own()
     {
         using var listener = Listen();

@@ -32,16 +32,19 @@ public sealed class RotatingProposerTests(ITestOutputHelper output)
     public void A_proposer_that_has_flapped_loses_no_turn_while_its_circuits_are_still_open()
     {
         using var group = new ValidatorGroup(Skipping.Advice);
-        for (var pause = 0; pause < 6; pause++)
+        for (var pause = 0; pause < 6 || State() != CircuitState.Open; pause++) // A penalty may just have ended.
         {
+            Assert.InRange(pause, 0, 8);
+            group.Run(pause > 0 ? 1.5 : 0);
             group.Network.Nodes["d"].IsPaused = true;
             group.Run(2);
             group.Network.Nodes["d"].IsPaused = false;
-            group.Run(pause < 5 ? 2 : 0.5);
+            group.Run(0.5);
         }
-        Assert.Equal(CircuitState.Open, group.Network.Nodes["a"].Circuits.GetState("d"));
 
         AssertWinsEveryTurn("d", group.Run(6));
+
+        CircuitState State() => group.Network.Nodes["a"].Circuits.GetState("d");
     }
 
     [Fact]

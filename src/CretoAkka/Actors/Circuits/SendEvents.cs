@@ -48,8 +48,9 @@ internal static class SendEvents
         /// <summary>Whether any peer can answer the message. A reply is always for one particular peer.</summary>
         public bool IsForAnyPeer => Traits.Substitutable && Command.Route is not { To: not 0 };
 
-        /// <summary>The <c>Ask</c> that a refusal fails. Null unless <see cref="Route.IsDirectAsk"/> is set.</summary>
-        public IActorRef? DirectAsk => Command.Route is { IsDirectAsk: true } route ? route.Origin : null;
+        /// <summary>The <c>Ask</c> that an open circuit fails, if there is one.</summary>
+        public IActorRef? DirectAsk =>
+            Command.Route is { IsDirectAsk: true, IsOfQuorum: false } route ? route.Origin : null;
 
         /// <summary>Returns the same message, but never to be redirected.</summary>
         public Sendable ForThisPeerOnly() => this with { Traits = Traits with { Substitutable = false } };

@@ -1,5 +1,6 @@
 using CretoAkka.Channels;
 using CretoAkka.Configuration;
+using CretoAkka.Core;
 using CretoAkka.Core.Latency;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
@@ -121,7 +122,7 @@ internal static class PeerHealth
     /// </summary>
     public static IReadOnlyList<CircuitGate> Rank(IReadOnlyCollection<CircuitGate> gates, TimeSpan now)
     {
-        var reference = AdaptiveTimeout.MedianOf([.. gates.Select(LatencyOf).OfType<TimeSpan>()]);
+        var reference = AdaptiveTimeout.MedianOf([.. gates.Select(gate => LatencyOf(gate, now)).OfType<TimeSpan>()]);
         return
         [
             .. gates
@@ -130,12 +131,13 @@ internal static class PeerHealth
         ];
     }
 
-    // The fastest kind of call counts, because peers may get different shares of the slow kinds. Pings count only if
-    // there are no such calls.
-    private static TimeSpan? LatencyOf(CircuitGate gate)
+    // The fastest kind of call or request counts, because peers may get different shares of the slow kinds. Pings
+    // count only if there are no such answers.
+    private static TimeSpan? LatencyOf(CircuitGate gate, TimeSpan now)
     {
         LatencyRecorder[] kinds = [gate.Latency, .. gate.Calls.Kinds.All];
-        return kinds.Where(kind => kind.Calls.Answers > 0).Min(kind => kind.Typical) ?? gate.Latency.Typical;
+        var ofCalls = kinds.Where(kind => kind.Calls.Answers > 0).Min(kind => kind.Typical);
+        return Times.Earliest(ofCalls, gate.Peer.FastestAnswer(now)) ?? gate.Latency.Typical;
     }
 
     private static double Score(CircuitGate gate, TimeSpan reference, TimeSpan now)
@@ -144,7 +146,7 @@ internal static class PeerHealth
         return HealthScore.Of(
             1 - recent.Value,
             recent.Count,
-            LatencyOf(gate),
+            LatencyOf(gate, now),
             reference,
             gate.Latency.LastAnswer is { } at ? now - at : null);
     }

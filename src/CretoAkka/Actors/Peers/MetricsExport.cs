@@ -6,8 +6,8 @@ using CretoAkka.Metrics;
 namespace CretoAkka.Peers;
 
 /// <summary>
-/// Exports each peer to the .NET meter, and to one metrics system that the application can set. Used under the lock of
-/// the peer table.
+/// Exports each peer to the .NET meter, and to one metrics system that the application can set. Peers are added and
+/// removed under the lock of the peer table. The other members are thread-safe.
 /// </summary>
 /// <remarks>
 /// Peers can be added while a message is being handled. An exception from the metrics system is therefore only logged,
@@ -15,7 +15,13 @@ namespace CretoAkka.Peers;
 /// </remarks>
 internal sealed class MetricsExport(CircuitMeter? meter, ILoggingAdapter log)
 {
-    private ICircuitMetrics? _metrics;
+    private readonly long[] _quorumAsks = new long[Enum.GetValues<QuorumOutcome>().Length];
+    private volatile ICircuitMetrics? _metrics;
+    private int _hasQuorumAskFailed;
+
+    /// <inheritdoc cref="NodeFacts.QuorumAsks"/>
+    public Counts<QuorumOutcome> QuorumAsks => Enum.GetValues<QuorumOutcome>().Aggregate(
+        default(Counts<QuorumOutcome>), (all, kind) => all.Plus(kind, Volatile.Read(ref _quorumAsks[(int)kind])));
 
     /// <summary>Starts the export to a metrics system.</summary>
     /// <exception cref="InvalidOperationException">A metrics system is already set.</exception>
@@ -54,6 +60,22 @@ internal sealed class MetricsExport(CircuitMeter? meter, ILoggingAdapter log)
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             log.Warning(e, "Circuit {Peer} was not removed from the metrics: the metrics system failed", gate.Peer.Id);
+        }
+    }
+
+    /// <summary>Counts and times a call of <c>AskQuorum</c>.</summary>
+    public void OnQuorumAsk(QuorumOutcome outcome, TimeSpan duration)
+    {
+        Interlocked.Increment(ref _quorumAsks[(int)outcome]);
+        try
+        {
+            meter?.ObserveQuorumAsk(duration, outcome);
+            _metrics?.ObserveQuorumAsk(duration, outcome);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            if (Interlocked.Exchange(ref _hasQuorumAskFailed, 1) == 0)
+                log.Warning(e, "The duration of AskQuorum is not exported: the metrics system failed");
         }
     }
 

@@ -280,6 +280,9 @@ internal sealed class CircuitGate : ICircuitView
         return circuit;
     }
 
+    /// <summary>Returns whether the circuit is open although the quorum needs its peer.</summary>
+    public bool IsLastResort(TimeSpan now) => _recovery.IsLastResort(Circuit, now);
+
     /// <summary>Returns whether the circuit needs a call in order to close, and would admit one now.</summary>
     public bool AwaitsCall()
     {

@@ -34,6 +34,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     private volatile HealthCheck? _healthCheck;
     private SendCredit? _credit;
     private DetourIntake? _intake;
+    private PeerAnswers? _answers;
     private long _candidateAt;
     private long _floodedAt;
 
@@ -147,6 +148,9 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// <summary>Counts the messages of detours in the mailbox of <see cref="Actor"/>. Created on first use.</summary>
     public DetourIntake Intake => LazyInitializer.EnsureInitialized(ref _intake, static () => new());
 
+    /// <summary>How fast the peer's actors answer requests. Created on first use.</summary>
+    public PeerAnswers Answers => LazyInitializer.EnsureInitialized(ref _answers, static () => new());
+
     /// <summary>The actor reference through which the application sends to the peer. Null until first needed.</summary>
     public IActorRef? Reference => Volatile.Read(ref _reference);
 
@@ -223,6 +227,9 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
         var limit = SilentKeepAlives * Times.Max(keepAlive, Origin?.KeepAlive ?? default);
         return !Times.IsWithin(Liveness.HeardAt, limit, now) && !Times.IsWithin(Liveness.LastAckAt, limit, now);
     }
+
+    /// <inheritdoc cref="PeerAnswers.Fastest"/>
+    public TimeSpan? FastestAnswer(TimeSpan now) => Volatile.Read(ref _answers)?.Fastest(now);
 
     /// <summary>Returns whether the peer sends more than an actor of this node can handle.</summary>
     public bool IsFlooding(TimeSpan now) => FloodedAt is { Ticks: > 0 } at && now - at < FloodShownFor;

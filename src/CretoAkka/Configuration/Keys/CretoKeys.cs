@@ -291,6 +291,8 @@ internal static class QuorumKeys
             q => q.RetainRecord, (q, v) => q with { RetainRecord = v }),
         Key("max-unknown-peers", new WholeNumber<int>(0, 1_000_000),
             q => q.MaxUnknownPeers, (q, v) => q with { MaxUnknownPeers = v }),
+        Key("learner", Choices.Switch,
+            q => q.Learner, (q, v) => q with { Learner = v }),
         Key("epoch", Any,
             q => q.Epoch, (q, v) => q with { Epoch = v }),
     ];

@@ -225,7 +225,7 @@ internal static class AddressCheck
 /// </summary>
 internal static class MembersCheck
 {
-    /// <summary>Refuses a membership that does not include this node.</summary>
+    /// <summary>Refuses a membership that does not include this node, unless it is a learner.</summary>
     /// <param name="settings">The settings of the node.</param>
     /// <param name="node">The name of the node.</param>
     /// <param name="origin">The origin of the settings.</param>
@@ -235,7 +235,7 @@ internal static class MembersCheck
     public static void Check(CretoSettings settings, string node, ConfigurationOrigin origin)
     {
         var members = settings.Quorum.Members;
-        if (members.IsEmpty || members.ContainsKey(node))
+        if (members.IsEmpty || members.ContainsKey(node) || settings.Quorum.Learner)
             return;
         var key = $"{CretoKeys.Root}.{MembersReader.Path}";
         var names = members.Keys.Select(member => member.Value).Order(StringComparer.Ordinal);
@@ -243,7 +243,8 @@ internal static class MembersCheck
             ? $"which is {CretoKeys.Root}.{CretoKeys.Node.Path}"
             : $"the actor system's name, because {CretoKeys.Root}.{CretoKeys.Node.Path} is empty";
         throw new CretoConfigurationException(ConfigurationProblem.OfValue(
-            origin, key, string.Join(", ", names), $"this node among them, {HoconText.Value(node)}, {why}"));
+            origin, key, string.Join(", ", names),
+            $"this node among them, {HoconText.Value(node)}, {why}{SettingsBuilder.OrLearner}"));
     }
 }
 

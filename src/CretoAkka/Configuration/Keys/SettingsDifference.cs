@@ -25,7 +25,7 @@ internal static class SettingsDifference
     private static readonly ImmutableArray<string> Reloadable =
     [
         $"{CretoKeys.Circuits}.", $"{DashboardKeys.Section}.", "quorum.epoch", "quorum.margin", "quorum.max-open",
-        "quorum.max-unknown-peers",
+        "quorum.max-unknown-peers", "quorum.learner",
     ];
 
     /// <summary>Returns every setting that differs, in the order of the keys; peers and members come last.</summary>

@@ -267,7 +267,9 @@ internal static class SettingsBuilder
         CultureInfo.InvariantCulture, $"a peer's name of 1 to {PeerId.MaxLength} characters");
 
     public const string ExpectedMember =
-        $"the name of a member, one of {CretoKeys.Root}.{QuorumKeys.Section}.{QuorumKeys.Members}";
+        $"the name of a member, one of {CretoKeys.Root}.{QuorumKeys.Section}.{QuorumKeys.Members}{OrLearner}";
+
+    public const string OrLearner = $"; or {CretoKeys.Root}.{QuorumKeys.Section}.learner = on if this node has no vote";
 
     public const string ExpectedToken =
         $"a secret text, because {CretoKeys.Root}.{DashboardKeys.Section}.{DashboardKeys.AllowControl} is on";
@@ -280,7 +282,7 @@ internal static class SettingsBuilder
     // A node without a configured name uses the name of its actor system, which is not known here. MembersCheck checks
     // such a node later.
     public static bool IsNonMember(CretoDraft all) =>
-        all is { Node.Length: > 0, Quorum.Members: { IsEmpty: false } members }
+        all is { Node.Length: > 0, Quorum: { Learner: false, Members: { IsEmpty: false } members } }
         && IsName(all.Node)
         && !members.ContainsKey(all.Node);
 

@@ -31,6 +31,9 @@ internal sealed class SenderTable : IReplyTargets
     /// </summary>
     public const int MaxUnwatched = 16_384;
 
+    // This bit of a token marks a request of AskQuorum, so that a late reply is recognized without an entry.
+    private const ulong QuorumBit = 1UL << 63;
+
     private readonly Lock _lock = new();
     private readonly Dictionary<IActorRef, Entry> _byActor = [];
     private readonly Dictionary<ulong, Entry> _byToken = [];
@@ -38,6 +41,7 @@ internal sealed class SenderTable : IReplyTargets
     private readonly LocalWatcher _watcher;
     private readonly Func<ulong> _nextToken;
     private readonly Peer _peer;
+    private readonly NodeClock _clock;
 
     /// <summary>Creates an empty table.</summary>
     /// <param name="peer">
@@ -45,9 +49,10 @@ internal sealed class SenderTable : IReplyTargets
     /// stops.
     /// </param>
     /// <param name="nextToken">Returns a number that no peer can guess.</param>
-    public SenderTable(Peer peer, Func<ulong> nextToken)
+    /// <param name="clock">Times the answers to Asks.</param>
+    public SenderTable(Peer peer, Func<ulong> nextToken, NodeClock clock)
     {
-        (_peer, _nextToken) = (peer, nextToken);
+        (_peer, _nextToken, _clock) = (peer, nextToken, clock);
         _watcher = new(peer.Actor.Path / "senders", sender => OnEnded(peer, sender));
     }
 
@@ -57,12 +62,19 @@ internal sealed class SenderTable : IReplyTargets
 
     /// <inheritdoc/>
     public bool HasOverflowed { get; private set; }
+    /// <summary>Returns whether a token was made for a request of <c>AskQuorum</c>.</summary>
+    public static bool IsOfQuorum(ulong token) => (token & QuorumBit) != 0;
+
     /// <summary>Wraps a message in an envelope for its route, and assigns a token to its sender if necessary.</summary>
     public RoutedMessage Wrap(Outgoing message, Route route, string? path = null)
     {
         Entry? entry;
         lock (_lock)
-            entry = route.Origin is { } origin ? Add(origin, Route.IsAsk(origin)) : null;
+        {
+            entry = route.Origin is { } origin ? Add(origin, route.IsOfQuorum) : null;
+            if (entry is { IsAsk: true } && !route.IsOfQuorum) // AskQuorum times its own requests.
+                entry.Request = (message.ObjectOrSelf.GetType(), _clock.Now);
+        }
         var (serializer, manifest) = PathHeader.Write(message, path);
         var envelope = new RouteEnvelope(
             serializer, entry?.Token ?? 0, entry?.PathHash ?? 0, route.To, entry?.IsAsk ?? false)
@@ -80,6 +92,9 @@ internal sealed class SenderTable : IReplyTargets
         {
             if (!_byToken.TryGetValue(token, out var entry))
                 return null;
+            if (entry.Request is var (type, askedAt))
+                _peer.Answers.Record(type, askedAt, _clock.Now);
+            entry.Request = null;
             if (entry is { IsAsk: true, Unwatched: not null })
                 Remove(entry.Actor);
             return entry.Actor;
@@ -151,7 +166,7 @@ internal sealed class SenderTable : IReplyTargets
             peer.Actor.Tell(new SenderEnded(sender), ActorRefs.NoSender);
     }
 
-    private Entry Add(IActorRef sender, bool isAsk)
+    private Entry Add(IActorRef sender, bool isOfQuorum)
     {
         if (_byActor.TryGetValue(sender, out var entry))
         {
@@ -164,9 +179,9 @@ internal sealed class SenderTable : IReplyTargets
         }
         ulong token;
         do
-            token = _nextToken();
+            token = (_nextToken() & ~QuorumBit) | (isOfQuorum ? QuorumBit : 0);
         while (token == 0 || _byToken.ContainsKey(token));
-        _byActor[sender] = _byToken[token] = entry = new(sender, token, isAsk);
+        _byActor[sender] = _byToken[token] = entry = new(sender, token, Route.IsAsk(sender));
         if (!_watcher.TryWatch(sender))
             entry.Unwatched = _unwatched.AddLast(entry);
         if (_unwatched.Count > MaxUnwatched)
@@ -194,6 +209,9 @@ internal sealed class SenderTable : IReplyTargets
             isAsk || actor.Path.Address.HasGlobalScope ? 0 : RouteEnvelope.HashOf(actor.Path);
 
         public LinkedListNode<Entry>? Unwatched { get; set; }
+
+        // The request of an Ask, until its reply comes.
+        public (Type Type, TimeSpan At)? Request { get; set; }
 
         // The process of the peer that watches the sender.
         public long? WatchedBy { get; set; }

@@ -17,6 +17,7 @@ namespace CretoAkka.Sessions.Inbound;
 internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeContext node, PeerSessions sessions)
 {
     private IKeyExchange? _own;
+    private long _keysVersion = by.KeysVersion;
 
     /// <summary>Verifies a signed hello, and creates the signed answer.</summary>
     /// <returns>
@@ -47,6 +48,16 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
     {
         if (!IsStillValid(sessions.Active))
             Forget(static _ => true);
+    }
+
+    /// <summary>Calls <see cref="Revalidate"/> if any key has changed. Call it before you use a session.</summary>
+    public void FollowKeys()
+    {
+        var version = by.KeysVersion;
+        if (version == _keysVersion)
+            return;
+        _keysVersion = version;
+        Revalidate();
     }
 
     /// <summary>Activates a proposed session, whose first frame has a valid MAC.</summary>

@@ -233,6 +233,8 @@ internal sealed class TargetDispatcher(
         var recipient = view.Peer.Channel.ReplyTargets?.ResolveRecipient(token) ?? ResolveUnderOtherName(token);
         if (recipient is not null)
             Tell(recipient, AskFailures.Translate(message, recipient, view.Peer.Id), sender);
+        else if (SenderTable.IsOfQuorum(token))
+            return Dispatched.Elsewhere;
         else if (view.Peer.Channel.ReplyTargets is { HasOverflowed: true })
             node.MessageLog.ReplyDropped(view.Peer.Id, message, DropReporter.RecipientForgotten, view.Peer.Actor);
         else

@@ -11,12 +11,14 @@ internal sealed class OutboundHandshake : IDisposable
     private readonly PeerId _peer;
     private readonly IKeyExchange _own;
     private readonly HandshakeData _handshake;
-    private ReadOnlyMemory<byte> _theirs;
+    private Welcome? _welcome; // The answer from which the keys were derived.
+    private long _keysVersion;
 
     public OutboundHandshake(IPeerAuthenticator by, PeerId peer, NodeContext node, ulong nonce)
     {
         _by = by;
         _peer = peer;
+        _keysVersion = by.KeysVersion;
         _own = by.BeginExchange();
         _handshake = new(
             node.Name, peer.Value, nonce, node.Incarnation, WireVersion, node.HighestVersion, _own.PublicKey);
@@ -50,7 +52,7 @@ internal sealed class OutboundHandshake : IDisposable
         if (_own.Agree(theirs.Span) is not { } secret)
             return false;
         Keys = _handshake.Keys(secret, m.Incarnation, m.Version, theirs.Span);
-        _theirs = theirs;
+        _welcome = m;
         _own.Dispose();
         return true;
     }
@@ -58,7 +60,17 @@ internal sealed class OutboundHandshake : IDisposable
     /// <summary>
     /// Returns whether an answer carries the same public key as the answer from which the session's keys were derived.
     /// </summary>
-    public bool Fits(Welcome m) => m.Proof!.Key.Span.SequenceEqual(_theirs.Span);
+    public bool Fits(Welcome m) => m.Proof!.Key.Span.SequenceEqual((_welcome?.Proof!.Key ?? default).Span);
+
+    /// <summary>Returns whether the key that proved the session was removed or replaced since the last call.</summary>
+    public bool IsRevoked()
+    {
+        var version = _by.KeysVersion;
+        if (_welcome is null || version == _keysVersion)
+            return false;
+        _keysVersion = version;
+        return !IsSigned(_welcome);
+    }
 
     /// <summary>Returns whether the authentication code of an acknowledgement is valid.</summary>
     public bool HasValidMac(AuthenticatedAcknowledged m) =>

@@ -1,0 +1,85 @@
+namespace CretoAkka.Core.Latency;
+
+/// <summary>How long a peer's actors take to answer one kind of request. Not thread-safe.</summary>
+internal sealed class AnswerTimes
+{
+    /// <summary>After this time without a request, the earlier answers say little about the next one.</summary>
+    public static readonly TimeSpan StaleAfter = TimeSpan.FromSeconds(1);
+
+    // A median of five ignores two outliers, and follows a change after three answers.
+    private const int Samples = 5;
+
+    // Outstanding requests lengthen the forecast, which spreads the load. Without a limit, a burst would spill over
+    // even to very distant peers.
+    private const int MaxLoad = 8;
+
+    // The slack rises 19 times as fast as it falls, so it settles where one answer in 20 is late. Without its upper
+    // limit, frequent stalls would themselves become the time to wait.
+    private const double SlackRise = 1.208;
+    private const double SlackFall = 0.99;
+    private const int MaxSlackFactor = 4;
+    private static readonly TimeSpan MinSlack = TimeSpan.FromMilliseconds(2);
+
+    private readonly TimeSpan[] _samples = new TimeSpan[Samples];
+    private long _count;
+    private int _outstanding;
+    private TimeSpan _slack;
+    private TimeSpan _newestAnswered;
+    private TimeSpan? _askedAt;
+    private TimeSpan? _silentSince;
+
+    /// <summary>The median of the latest answer times. Null before the first answer.</summary>
+    public TimeSpan? Typical { get; private set; }
+
+    /// <summary>When the latest answer came.</summary>
+    public TimeSpan AnsweredAt { get; private set; }
+
+    /// <summary>Returns what to expect of a request that is sent now.</summary>
+    public AnswerForecast Forecast(TimeSpan now)
+    {
+        var isStale = !(now - _askedAt < StaleAfter);
+        if (Typical is not { } typical)
+            return new(null, TimeSpan.Zero, isStale);
+        var each = Times.Max(typical, now - (_silentSince ?? now));
+        return new(each * Math.Min(1 + _outstanding, MaxLoad), typical + _slack, isStale);
+    }
+
+    /// <summary>Begins a request. <see cref="OnAnswered"/> or <see cref="OnUnanswered"/> must follow.</summary>
+    public void OnAsked(TimeSpan now)
+    {
+        _outstanding++;
+        _askedAt = now;
+        _silentSince ??= now;
+    }
+
+    public void OnAnswered(TimeSpan askedAt, TimeSpan now)
+    {
+        _silentSince = --_outstanding > 0 ? now : null;
+        Record(askedAt, now);
+    }
+
+    /// <summary>Ends a request. The peer counts as silent until it answers another one.</summary>
+    public void OnUnanswered() => _outstanding--;
+
+    /// <summary>Records an answer time alone, for a request whose end nobody would report otherwise.</summary>
+    public void Record(TimeSpan askedAt, TimeSpan now)
+    {
+        if (askedAt - _newestAnswered >= StaleAfter)
+            _count = 0;
+        (AnsweredAt, _newestAnswered) = (now, Times.Max(_newestAnswered, askedAt));
+        var took = now - askedAt;
+        _samples[_count++ % Samples] = took;
+        Span<TimeSpan> sorted = stackalloc TimeSpan[(int)Math.Min(_count, Samples)];
+        _samples.AsSpan(0, sorted.Length).CopyTo(sorted);
+        sorted.Sort();
+        var median = sorted[sorted.Length / 2];
+        var slack = Typical is null ? median / 4 : _slack * (took > Typical + _slack ? SlackRise : SlackFall);
+        (Typical, _slack) = (median, Times.Max(MinSlack, Times.Min(slack, median * MaxSlackFactor)));
+    }
+}
+
+/// <summary>What to expect of a request to one peer. The default value expects nothing.</summary>
+/// <param name="Expected">The time by which the peer is ranked. Null if it is unknown.</param>
+/// <param name="Patience">The time after which the answer is late.</param>
+/// <param name="IsStale">Whether the peer has not been asked for a while, and may have become faster.</param>
+internal readonly record struct AnswerForecast(TimeSpan? Expected, TimeSpan Patience, bool IsStale);

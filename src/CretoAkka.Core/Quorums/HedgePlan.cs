@@ -1,0 +1,79 @@
+using CretoAkka.Core.Latency;
+
+namespace CretoAkka.Core.Quorums;
+
+/// <summary>Decides which members get a request, and when. Not thread-safe.</summary>
+/// <remarks>
+/// The fastest members are asked until the expected replies would have the needed weight. No reply is expected from a
+/// member that is late or has no forecast. So without forecasts, all members are asked at once.
+/// </remarks>
+internal sealed class HedgePlan
+{
+    private readonly QuorumTally _tally;
+    private readonly AnswerForecast[] _forecasts;
+    private readonly int[] _ranking;
+    private readonly bool[] _isAsked;
+    private readonly bool[] _isExpected;
+    private bool _hasBegun;
+
+    /// <summary>Ranks the members of a tally by their forecasts, and equal ones by their numbers.</summary>
+    public HedgePlan(QuorumTally tally, AnswerForecast[] forecasts)
+    {
+        (_tally, _forecasts) = (tally, forecasts);
+        _ranking = [.. Enumerable.Range(0, forecasts.Length).OrderBy(m => forecasts[m].Expected ?? TimeSpan.MaxValue)];
+        (_isAsked, _isExpected) = (new bool[forecasts.Length], new bool[forecasts.Length]);
+    }
+
+    /// <summary>When the expected replies are late. Null if nobody else could be asked then.</summary>
+    public TimeSpan? LateAt { get; private set; }
+
+    public bool WasAsked(int member) => _isAsked[member];
+
+    /// <summary>
+    /// Returns the members to ask now. Call it at first, after each reply, and at <see cref="LateAt"/>.
+    /// </summary>
+    public IReadOnlyList<int> Next(TimeSpan now)
+    {
+        if (now >= LateAt)
+        {
+            Array.Clear(_isExpected);
+            LateAt = null;
+        }
+        List<int>? next = null;
+        var missing = _tally.Needed - _tally.Agreed - ExpectedWeight();
+        var wantsSpare = !_hasBegun;
+        var canHedge = false;
+        foreach (var member in _ranking)
+        {
+            var forecast = _forecasts[member];
+            if (_isAsked[member] || !_tally.IsOpen(member))
+                continue;
+            if (missing <= 0 && !(wantsSpare && forecast.IsStale))
+            {
+                canHedge = true;
+                continue;
+            }
+            _isAsked[member] = true;
+            (next ??= []).Add(member);
+            if (missing <= 0)
+                wantsSpare = false; // One spare request lets a member win its rank back. Nobody waits for it.
+            else if (forecast.Expected is not null)
+            {
+                _isExpected[member] = true;
+                missing -= _tally.WeightOf(member);
+                LateAt = Times.Max(LateAt ?? now, now + forecast.Patience);
+            }
+        }
+        _hasBegun = true;
+        LateAt = canHedge ? LateAt : null;
+        return next ?? (IReadOnlyList<int>)[];
+    }
+
+    private Int128 ExpectedWeight()
+    {
+        var sum = Int128.Zero;
+        foreach (var member in _ranking)
+            sum += _isExpected[member] && _tally.IsOpen(member) ? _tally.WeightOf(member) : 0;
+        return sum;
+    }
+}

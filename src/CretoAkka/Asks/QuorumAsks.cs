@@ -1,0 +1,134 @@
+using System.Diagnostics;
+using System.Globalization;
+using Akka.Actor;
+using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Quorums;
+using CretoAkka.Diagnostics;
+using CretoAkka.Gates;
+using CretoAkka.Metrics;
+using CretoAkka.Peers;
+using CretoAkka.Quorums;
+using CretoAkka.References;
+using CretoAkka.Sessions;
+using CretoAkka.Sessions.Inbound;
+using CretoAkka.Transports;
+using static CretoAkka.Circuits.CircuitProtocol;
+
+namespace CretoAkka.Asks;
+
+/// <summary>
+/// Starts the calls of <see cref="PeerCircuits.AskQuorum"/>, and connects them to the node. Thread-safe.
+/// </summary>
+internal sealed class QuorumAsks(ExtendedActorSystem system, NodeContext node, PeerTable peers, MetricsExport metrics)
+{
+    private static readonly TimeSpan MaxTimeout = TimeSpan.FromDays(24); // Longer ones overflow some timers.
+
+    private readonly PeerAnswers _ownAnswers = new();
+    private readonly TargetFinder _ownActors = new(system); // Used only while the peers are held still.
+    private long _senders;
+
+    public TimeSpan Now => node.Clock.Now;
+
+    private bool HasKeys => node.Authentication.Authenticator is not null;
+
+    // Random, because a reply over plain Akka.Remote finds its recipient by name, also in the next process.
+    private string NamePrefix => field ??= string.Create(CultureInfo.InvariantCulture, $"quorum-{node.NextNonce():x}-");
+
+    /// <inheritdoc cref="PeerCircuits.AskQuorum"/>
+    public Task<IReadOnlyDictionary<PeerId, T>> Start<T>(
+        object request, AskQuorumOptions<T> options, CancellationToken cancellationToken)
+    {
+        if (PeerRef.IsForCircuit(request))
+            throw new ArgumentException($"A {request.GetType().Name} is never sent to a peer.", nameof(request));
+        var timeout = options.Timeout ?? peers.Settings.Default.RequestTimeout;
+        if (timeout <= TimeSpan.Zero || timeout > MaxTimeout)
+            throw new ArgumentException("Timeout must be above zero, and at most 24 days.", nameof(options));
+        var (membership, members) = FindMembers();
+        var needed = options.Needed?.Invoke(membership.Rule) ?? membership.Rule.Quorum;
+        if (needed < 1 || needed > membership.Rule.Total)
+            throw new ArgumentException("Needed must be between 1 and the weight of all members.", nameof(options));
+        if (cancellationToken.IsCancellationRequested)
+            return Task.FromCanceled<IReadOnlyDictionary<PeerId, T>>(cancellationToken);
+
+        // A stand-in would answer twice: for itself, and for the member that it replaces. If the traits cannot be had,
+        // the circuits refuse the request and say why.
+        var traits = node.Traits.TryGet(request, given: null, out var declared, out _)
+            ? declared with { Substitutable = false }
+            : null;
+        var send = new Send(node.Name, request, traits) { SerializeOnce = new(node.Codec, request) };
+        return new QuorumRound<T>(this, members, request.GetType())
+            .Start(send, new(membership, members, needed, options), options.Hedge, timeout, cancellationToken);
+    }
+
+    public MemberRequest CreateSender(IReplyListener round, int number, in Member member, TimeSpan now)
+    {
+        var name = string.Create(CultureInfo.InvariantCulture, $"{NamePrefix}{Interlocked.Increment(ref _senders)}");
+        var sender = new MemberRequest(system, name, round)
+        {
+            Member = number,
+            AskedAt = now,
+            OwnName = member.Own is null ? (PeerId?)null : member.Name,
+        };
+        if (!HasKeys && member.Gate is not { Peer.HasSession: true })
+            sender.Publish();
+        return sender;
+    }
+
+    public static void Send(in Member member, Send request, MemberRequest sender)
+    {
+        if (member.Gate?.Peer is { } peer)
+            peer.Send(request with { Peer = peer.Id, Route = new(sender) { IsDirectAsk = true, IsOfQuorum = true } });
+        else
+            member.Own!.Tell(request.Payload, sender);
+    }
+
+    /// <summary>Returns whether a reply comes from its member, as far as this node asks for proof.</summary>
+    public bool IsProven(in Member member, IActorRef? sender) =>
+        !HasKeys
+        || member.Gate is null or { Peer.OwnTransport: LocalTransport }
+        || (sender is PeerRef { IsProven: true } proven && proven.Peer == member.Name);
+
+    public ITimer CreateTimer(TimerCallback callback, object state, TimeSpan delay) =>
+        node.Clock.Provider.CreateTimer(callback, state, delay, Timeout.InfiniteTimeSpan);
+
+    /// <summary>Runs the end of a call, so that its caller does not continue inside an actor or under a lock.</summary>
+    // In a test, the dispatcher is the seeded queue, which RunContinuationsAsynchronously would leave.
+    public void Schedule(Action end) => system.Dispatchers.DefaultGlobalDispatcher.Schedule(end);
+
+    public void Report(QuorumOutcome outcome, TimeSpan duration, Activity? activity)
+    {
+        metrics.OnQuorumAsk(outcome, duration);
+        CircuitTelemetry.EndAskQuorum(activity, outcome);
+    }
+
+    private (Membership, Member[]) FindMembers()
+    {
+        using var still = peers.HoldStill();
+        var membership = peers.Membership ?? throw new InvalidOperationException(
+            "AskQuorum needs the members. Set creto.quorum.members, or call SetMembership.");
+        var members = new Member[membership.Names.Length];
+        for (var i = 0; i < members.Length; i++)
+            members[i] = Locate(new(membership.Names[i], membership.WeightOf(membership.Names[i])));
+        return (membership, members);
+    }
+
+    private Member Locate(Member member) => peers.Find(member.Name) switch
+    {
+        null or { Peer.TakesMessages: false } when peers.IsSelf(member.Name) => LocateOwn(member),
+        null => member with { WhyNotAsked = "it is no peer of this node. Add it with its address" },
+        { Circuit.Mode: CircuitMode.Quarantined } => member with { WhyNotAsked = "it is quarantined" },
+        var gate => member with { Gate = gate, Answers = gate.Peer.Answers },
+    };
+
+    // The node is not added as its own peer, because Broadcast would then reach it too.
+    private Member LocateOwn(Member self)
+    {
+        var address = peers.Settings.Peers.GetValueOrDefault(self.Name)?.Address ?? throw new InvalidOperationException(
+            $"This node, {self.Name}, is a member, so its own replica must answer too. List its address in "
+            + "creto.circuit-breaker.peers, or call circuits.AddPeer(circuits.Self, replica).");
+        var path = RemoteTransport.Parse(address).ToStringWithoutAddress();
+        return _ownActors.Find(path) is { } replica
+            ? self with { Own = replica, Answers = _ownAnswers }
+            : self with { WhyNotAsked = $"this node has no actor at {path}" };
+    }
+}

@@ -1,0 +1,53 @@
+using CretoAkka.Core.Latency;
+
+namespace CretoAkka.Gates;
+
+/// <summary>The <see cref="AnswerTimes"/> of one peer, for each type of request. Thread-safe.</summary>
+/// <remarks>They only rank peers. No timeout and no circuit depends on them.</remarks>
+internal sealed class PeerAnswers
+{
+    // A peer that nobody asks any more could never improve on an old time.
+    private static readonly TimeSpan ValidFor = TimeSpan.FromSeconds(10);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<Type, AnswerTimes> _types = [];
+
+    /// <summary>Returns the typical time of the fastest type of request that was answered recently.</summary>
+    public TimeSpan? Fastest(TimeSpan now)
+    {
+        lock (_lock)
+            return _types.Values.Where(times => now - times.AnsweredAt < ValidFor).Min(times => times.Typical);
+    }
+
+    public AnswerForecast Forecast(Type request, TimeSpan now)
+    {
+        lock (_lock)
+            return Of(request).Forecast(now);
+    }
+
+    public void OnAsked(Type request, TimeSpan now)
+    {
+        lock (_lock)
+            Of(request).OnAsked(now);
+    }
+
+    public void OnEnded(Type request, bool isAnswered, TimeSpan askedAt, TimeSpan now)
+    {
+        lock (_lock)
+        {
+            if (isAnswered)
+                Of(request).OnAnswered(askedAt, now);
+            else
+                Of(request).OnUnanswered();
+        }
+    }
+
+    public void Record(Type request, TimeSpan askedAt, TimeSpan now)
+    {
+        lock (_lock)
+            Of(request).Record(askedAt, now);
+    }
+
+    private AnswerTimes Of(Type request) =>
+        _types.TryGetValue(request, out var times) ? times : _types[request] = new();
+}

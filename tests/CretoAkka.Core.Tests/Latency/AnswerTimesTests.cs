@@ -1,0 +1,76 @@
+using CretoAkka.Core.Latency;
+using CsCheck;
+
+namespace CretoAkka.Core.Tests.Latency;
+
+public sealed class AnswerTimesTests
+{
+    private readonly AnswerTimes _times = new();
+    private TimeSpan _now;
+
+    [Fact]
+    public void The_typical_time_is_the_median_of_the_latest_five_answers() =>
+        Gen.Int[0, 900].Array[1, 30].Seeded().Sample(answers =>
+        {
+            var test = new AnswerTimesTests();
+            Array.ForEach(answers, test.Answer);
+
+            var latest = answers.TakeLast(5).Order().ToList();
+            Assert.Equal(Ms(latest[latest.Count / 2]), test._times.Typical);
+        }, iter: RandomRuns.Of(1_000));
+
+    [Fact]
+    public void Nothing_is_expected_before_the_first_answer() =>
+        Assert.Equal(new(null, TimeSpan.Zero, IsStale: true), _times.Forecast(_now));
+
+    [Fact]
+    public void Outstanding_requests_and_silence_lengthen_the_forecast_until_the_next_answer()
+    {
+        Answer(10);
+        _times.OnAsked(_now);
+        Assert.Equal(Ms(20), _times.Forecast(_now).Expected);
+
+        _times.OnUnanswered();
+        _now += Ms(500);
+        Assert.Equal(Ms(500), _times.Forecast(_now).Expected);
+
+        Answer(10);
+        Assert.Equal(Ms(10), _times.Forecast(_now).Expected);
+    }
+
+    [Fact]
+    public void After_a_pause_the_forecast_is_stale_and_one_answer_replaces_it()
+    {
+        Array.ForEach([800, 800, 800], Answer);
+        _now += AnswerTimes.StaleAfter;
+        Assert.True(_times.Forecast(_now).IsStale);
+
+        Answer(5);
+
+        Assert.Equal(Ms(5), _times.Typical);
+        Assert.False(_times.Forecast(_now).IsStale);
+    }
+
+    [Fact]
+    public void The_patience_settles_where_about_one_answer_in_twenty_is_late()
+    {
+        var (random, late) = (new Random(1), 0);
+        for (var i = 0; i < 2000; i++)
+        {
+            var took = random.Next(20, 60);
+            late += Ms(took) > _times.Forecast(_now).Patience ? 1 : 0;
+            Answer(took);
+        }
+
+        Assert.InRange(late, 80, 130);
+    }
+
+    private static TimeSpan Ms(int milliseconds) => TimeSpan.FromMilliseconds(milliseconds);
+
+    private void Answer(int milliseconds)
+    {
+        var askedAt = _now;
+        _times.OnAsked(askedAt);
+        _times.OnAnswered(askedAt, _now += Ms(milliseconds));
+    }
+}

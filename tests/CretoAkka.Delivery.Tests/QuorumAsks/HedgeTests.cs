@@ -1,0 +1,67 @@
+using Akka.Actor;
+using CretoAkka.Quorums;
+
+namespace CretoAkka.Delivery.Tests.QuorumAsks;
+
+[Trait("Decision", "D13")]
+public sealed class HedgeTests : QuorumGroup
+{
+    private static readonly AskQuorumOptions<int> Hedged = new() { Hedge = true, Counts = vote => vote == 1 };
+
+    public HedgeTests()
+    {
+        StartGroup();
+        Read(5);
+        Asked.Clear();
+    }
+
+    [Fact]
+    public void Only_the_fastest_members_are_asked()
+    {
+        Read(10);
+
+        Assert.Equal(string.Concat(Enumerable.Repeat("abc", 10)), string.Concat(Asked));
+    }
+
+    [Fact]
+    public void A_reply_that_does_not_count_brings_the_next_member_in()
+    {
+        Behaviours["b"] = Answer(0);
+
+        Assert.Equal("acd", Quorum(Hedged, seconds: 0.009));
+        Assert.DoesNotContain("e", Asked);
+    }
+
+    [Fact]
+    public void A_member_that_is_late_is_replaced_loses_its_rank_and_wins_it_back()
+    {
+        Behaviours["b"] = AnswerAfter(800);
+        Assert.Equal("acd", Quorum(Hedged));
+        Read(100);
+        Assert.InRange(Asked.Count(name => name == "b"), 1, 5);
+
+        Behaviours.Clear();
+        Read(150);
+
+        Assert.Equal("abc", Quorum(Hedged));
+    }
+
+    [Fact]
+    public void The_best_alternative_is_not_a_near_peer_whose_actor_answers_slowly()
+    {
+        PeerId[] peers = ["b", "c", "d"];
+        Behaviours["b"] = AnswerAfter(800);
+        Pass(11);
+
+        for (var i = 0; i < 20; i++, Pass(0.1))
+            Array.ForEach(peers, peer => _ = A.Circuits.GetActor(peer).Ask<int>("read", Timeout.InfiniteTimeSpan));
+
+        Assert.Equal(["c", "d", "b"], A.Circuits.SelectAlternatives("a", peers));
+    }
+
+    private void Read(int times)
+    {
+        for (var i = 0; i < times; i++)
+            Quorum(Hedged);
+    }
+}

@@ -1,0 +1,73 @@
+using CretoAkka.Core.Circuits;
+using CretoAkka.Quorums;
+
+namespace CretoAkka.Delivery.Tests.QuorumAsks;
+
+[Trait("Decision", "D32")]
+public sealed class KeyChangeTests : QuorumGroup
+{
+    private static readonly AskQuorumOptions<int> All = new() { Needed = rule => rule.Total, Timeout = Seconds(10) };
+
+    public KeyChangeTests()
+    {
+        UseKeys();
+        StartGroup();
+        Behaviours["a"] = Behaviours["b"] = Answer();
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_removed_or_replaced_key_ends_its_sessions_in_both_directions_at_once(bool isRemoved)
+    {
+        Exchange();
+        Assert.Equal(["a", "b"], Asked.Order(StringComparer.Ordinal));
+
+        if (isRemoved)
+            Assert.True(Keys["a"].RemovePublicKey("b"));
+        else
+            Keys["a"].SetPublicKey("b", CreateKey("b"));
+        Exchange();
+        Pass(30);
+
+        Assert.Equal(2, Asked.Count);
+        Assert.NotEqual(CircuitState.Closed, State);
+        Assert.Single(A.Warnings, line => line.Contains("in the name of b are dropped", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void The_next_process_is_heard_with_its_new_key_and_gets_what_has_waited()
+    {
+        B.Kill();
+        A.Circuits.Send("b", "waiting");
+        Keys["a"].SetPublicKey("b", CreateKey("b"));
+        Pass(5);
+
+        StartMember("b");
+        Pass(5);
+
+        Assert.Equal(["b"], Asked);
+        Behaviours.Clear();
+        Assert.Equal("abcde", Quorum(All));
+    }
+
+    [Fact]
+    public void The_change_of_another_key_disturbs_no_session()
+    {
+        for (var i = 0; i < 50; i++)
+        {
+            Keys["a"].SetPublicKey("f", CreateKey("f"));
+            Exchange(seconds: 0.002);
+        }
+
+        Assert.Equal(100, Asked.Count);
+        Assert.Empty(A.Warnings.Concat(B.Warnings));
+    }
+
+    private void Exchange(double seconds = 1)
+    {
+        A.Circuits.Send("b", "to b");
+        B.Circuits.Send("a", "to a");
+        Pass(seconds);
+    }
+}
