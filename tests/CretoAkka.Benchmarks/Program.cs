@@ -4,11 +4,13 @@ using CretoAkka.Benchmarks.Cascades;
 using CretoAkka.Benchmarks.Cases;
 using CretoAkka.Benchmarks.Links;
 using CretoAkka.Benchmarks.Ratios;
+using CretoAkka.Benchmarks.Reads;
 using CretoAkka.Benchmarks.Rounds;
 using CretoAkka.Benchmarks.Throughput;
 
 // `ratios` compares the library with its alternatives. `throughput` runs four replicas under load. `link` sends bulk
-// data over a link with delayed packets. `cascade` lets a dependency of a service hang.
+// data over a link with delayed packets. `cascade` lets a dependency of a service hang. `reads` reads from a
+// majority under faults.
 // Other arguments go to BenchmarkDotNet, as in `-- --filter '*'`.
 if (args is ["ratios", .. var rest])
     return await Task.Run(() => RatioCommand.Run(rest));
@@ -18,6 +20,8 @@ if (args is ["link", .. var choices])
     return await LinkCommand.Run(choices);
 if (args is ["cascade", .. var lengths])
     return await CascadeCommand.Run(lengths);
+if (args is ["reads", .. var faults])
+    return await ReadsCommand.Run(faults);
 if (args is [CascadeService.Command, var plan])
     return CascadeService.Serve(plan);
 if (args is [RemoteIdleCases.Command, var kind, var node])

@@ -10,6 +10,7 @@ internal static class RatioCases
             var cases = new RoundCases();
             return Task.FromResult(new StartedCases(cases.All(), cases));
         }),
+        new(["ask-quorum"], AskQuorumCases.Start),
         CaseGroup.OfNode(["call"], node => new CallCases(node).All()),
         CaseGroup.OfNode(["async-call"], node => new AsyncCallCases(node).All()),
         CaseGroup.OfNode(["refusal"], node => new RefusalCases(node).All()),
