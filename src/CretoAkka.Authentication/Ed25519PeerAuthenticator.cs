@@ -92,7 +92,7 @@ public sealed class Ed25519PeerAuthenticator : IPeerAuthenticator, IDisposable
         Interlocked.Increment(ref _keysVersion);
     }
 
-    /// <summary>Removes the public key of a peer. Its sessions end, and it can open no new one.</summary>
+    /// <summary>Removes the public key of a peer. Its sessions stop at once, and it can open no new one.</summary>
     /// <param name="peer">The name of the peer.</param>
     /// <returns>Whether the peer had a key.</returns>
     public bool RemovePublicKey(PeerId peer)

@@ -25,30 +25,31 @@ internal sealed class AnswerTimes
     private int _outstanding;
     private TimeSpan _slack;
     private TimeSpan _newestAnswered;
-    private TimeSpan? _askedAt;
     private TimeSpan? _silentSince;
 
     /// <summary>The median of the latest answer times. Null before the first answer.</summary>
     public TimeSpan? Typical { get; private set; }
 
-    /// <summary>When the latest answer came.</summary>
-    public TimeSpan AnsweredAt { get; private set; }
+    /// <summary>When the latest request was sent. Null before the first.</summary>
+    public TimeSpan? AskedAt { get; private set; }
+
+    /// <summary>Returns the typical time, or the time since which the peer owes an answer if that is longer.</summary>
+    public TimeSpan Current(TimeSpan now) => Times.Max(Typical ?? TimeSpan.Zero, now - (_silentSince ?? now));
 
     /// <summary>Returns what to expect of a request that is sent now.</summary>
     public AnswerForecast Forecast(TimeSpan now)
     {
-        var isStale = !(now - _askedAt < StaleAfter);
+        var isStale = !(now - AskedAt < StaleAfter);
         if (Typical is not { } typical)
             return new(null, TimeSpan.Zero, isStale);
-        var each = Times.Max(typical, now - (_silentSince ?? now));
-        return new(each * Math.Min(1 + _outstanding, MaxLoad), typical + _slack, isStale);
+        return new(Current(now) * Math.Min(1 + _outstanding, MaxLoad), typical + _slack, isStale);
     }
 
     /// <summary>Begins a request. <see cref="OnAnswered"/> or <see cref="OnUnanswered"/> must follow.</summary>
     public void OnAsked(TimeSpan now)
     {
         _outstanding++;
-        _askedAt = now;
+        AskedAt = now;
         _silentSince ??= now;
     }
 
@@ -61,12 +62,11 @@ internal sealed class AnswerTimes
     /// <summary>Ends a request. The peer counts as silent until it answers another one.</summary>
     public void OnUnanswered() => _outstanding--;
 
-    /// <summary>Records an answer time alone, for a request whose end nobody would report otherwise.</summary>
-    public void Record(TimeSpan askedAt, TimeSpan now)
+    private void Record(TimeSpan askedAt, TimeSpan now)
     {
         if (askedAt - _newestAnswered >= StaleAfter)
             _count = 0;
-        (AnsweredAt, _newestAnswered) = (now, Times.Max(_newestAnswered, askedAt));
+        _newestAnswered = Times.Max(_newestAnswered, askedAt);
         var took = now - askedAt;
         _samples[_count++ % Samples] = took;
         Span<TimeSpan> sorted = stackalloc TimeSpan[(int)Math.Min(_count, Samples)];

@@ -50,10 +50,11 @@ internal sealed class QuorumAsks(ExtendedActorSystem system, NodeContext node, P
         if (cancellationToken.IsCancellationRequested)
             return Task.FromCanceled<IReadOnlyDictionary<PeerId, T>>(cancellationToken);
 
-        // A stand-in would answer twice: for itself, and for the member that it replaces. If the traits cannot be had,
+        // A stand-in would answer twice: for itself, and for the member that it replaces. Without an expiry, a member
+        // that returns would first have to serve all the calls that have ended meanwhile. If the traits cannot be had,
         // the circuits refuse the request and say why.
         var traits = node.Traits.TryGet(request, given: null, out var declared, out _)
-            ? declared with { Substitutable = false }
+            ? declared with { Substitutable = false, Expiry = declared.Expiry ?? timeout }
             : null;
         var send = new Send(node.Name, request, traits) { SerializeOnce = new(node.Codec, request) };
         return new QuorumRound<T>(this, members, request.GetType())

@@ -73,10 +73,10 @@ internal sealed class QuorumRound<T>(QuorumAsks node, Member[] members, Type req
         {
             if (call.Ballot.Tally.IsReached)
                 Decide(QuorumOutcome.Reached, now);
-            else if (call.Ballot.Tally.IsImpossible)
-                Decide(QuorumOutcome.Impossible, now);
             else if (now >= _deadline)
                 Decide(QuorumOutcome.Timeout, now);
+            else if (call.Ballot.Tally.IsImpossible)
+                Decide(QuorumOutcome.Impossible, now);
             else
                 Ask(call.Plan.Next(now), call.Request, now);
         }
@@ -90,7 +90,7 @@ internal sealed class QuorumRound<T>(QuorumAsks node, Member[] members, Type req
         }
         if (isWaiting)
             SetTimer(Times.Min(_call?.Plan.LateAt ?? _deadline, _deadline), now);
-        else
+        else if (_call is null)
             _timer?.Dispose();
     }
 

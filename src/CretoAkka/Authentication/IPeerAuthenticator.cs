@@ -14,7 +14,7 @@ namespace CretoAkka.Authentication;
 public interface IPeerAuthenticator
 {
     /// <summary>
-    /// A number that must change after the key of any peer was replaced or removed. Each session is then verified
+    /// A number that must change after the key of any peer was set or removed. Each session is then verified
     /// again, and ends if its key is no longer valid. Must be fast. The default, for fixed keys, is always 0.
     /// </summary>
     long KeysVersion => 0;

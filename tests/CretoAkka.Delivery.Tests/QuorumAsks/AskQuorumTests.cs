@@ -115,6 +115,25 @@ public sealed class AskQuorumTests : QuorumGroup
         Assert.Equal(["a", "c", "d", "e", "b"], Asked);
     }
 
+    [Theory]
+    [InlineData(null, 0)]
+    [InlineData(60, 100)]
+    public void A_member_that_returns_gets_old_requests_only_if_they_declare_an_expiry(int? expiry, int expected)
+    {
+        StartGroup();
+        A.Circuits.DeclareTraits<string>(_ => new() { Expiry = expiry is { } seconds ? Seconds(seconds) : null });
+        B.Kill();
+        for (var i = 0; i < 100; i++)
+            Quorum(new() { Timeout = Seconds(2) });
+        Pass(5);
+
+        StartMember("b");
+        Pass(10);
+
+        Assert.Equal(expected, Asked.Count(name => name == "b"));
+        Assert.Equal(expiry is null, A.Warnings.Any(line => line.Contains("AskQuorum", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void A_quarantined_member_is_not_asked_and_one_that_is_no_peer_is_a_reason()
     {
@@ -144,13 +163,13 @@ public sealed class AskQuorumTests : QuorumGroup
     }
 
     [Fact]
-    public void With_keys_a_member_that_cannot_be_proven_does_not_count()
+    public void With_keys_a_reply_outside_a_session_does_not_count()
     {
         UseKeys();
-        StartGroup();
-        Keys["a"].RemovePublicKey("b");
+        StartGroup("creto.circuit-breaker.peers.b.session = off");
 
         Assert.Equal("acd", Quorum());
+        Assert.Matches("^its reply did not come through a session", Failure(All).Reasons["b"]);
     }
 
     [Theory]

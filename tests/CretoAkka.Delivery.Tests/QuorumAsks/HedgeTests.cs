@@ -59,6 +59,20 @@ public sealed class HedgeTests : QuorumGroup
         Assert.Equal(["c", "d", "b"], A.Circuits.SelectAlternatives("a", peers));
     }
 
+    [Fact]
+    public void A_peer_whose_actor_never_answers_is_hardly_ever_the_best_alternative()
+    {
+        PeerId[] peers = ["b", "c", "d"];
+        Behaviours["b"] = Behaviours["c"] = AnswerAfter(20);
+        Behaviours["d"] = Answer();
+        Pass(11);
+
+        for (var i = 0; i < 1000; i++, Pass(0.02))
+            _ = A.Circuits.GetActor(A.Circuits.SelectAlternatives("a", peers)[0]).Ask<int>("read");
+
+        Assert.InRange(Asked.Count(name => name == "d"), 0, 6);
+    }
+
     private void Read(int times)
     {
         for (var i = 0; i < times; i++)

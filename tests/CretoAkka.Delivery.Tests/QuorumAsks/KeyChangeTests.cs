@@ -52,6 +52,25 @@ public sealed class KeyChangeTests : QuorumGroup
     }
 
     [Fact]
+    public void A_key_that_is_removed_and_set_again_loses_and_repeats_no_message()
+    {
+        var key = CreateKey("b");
+        Keys["a"].SetPublicKey("b", key);
+        StartMember("b");
+        Pass(5);
+        for (var i = 0; i < 20; i++)
+            Exchange(seconds: 0.002);
+
+        Keys["a"].RemovePublicKey("b");
+        for (var i = 0; i < 20; i++)
+            Exchange(seconds: 0.2);
+        Keys["a"].SetPublicKey("b", key);
+        Pass(30);
+
+        Assert.Equal([40, 40], Asked.CountBy(name => name).Select(count => count.Value));
+    }
+
+    [Fact]
     public void The_change_of_another_key_disturbs_no_session()
     {
         for (var i = 0; i < 50; i++)

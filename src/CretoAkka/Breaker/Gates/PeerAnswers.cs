@@ -12,11 +12,11 @@ internal sealed class PeerAnswers
     private readonly Lock _lock = new();
     private readonly Dictionary<Type, AnswerTimes> _types = [];
 
-    /// <summary>Returns the typical time of the fastest type of request that was answered recently.</summary>
+    /// <summary>Returns the current time of the fastest type of request that was sent recently.</summary>
     public TimeSpan? Fastest(TimeSpan now)
     {
         lock (_lock)
-            return _types.Values.Where(times => now - times.AnsweredAt < ValidFor).Min(times => times.Typical);
+            return _types.Values.Where(one => now - one.AskedAt < ValidFor).Min(one => (TimeSpan?)one.Current(now));
     }
 
     public AnswerForecast Forecast(Type request, TimeSpan now)
@@ -40,12 +40,6 @@ internal sealed class PeerAnswers
             else
                 Of(request).OnUnanswered();
         }
-    }
-
-    public void Record(Type request, TimeSpan askedAt, TimeSpan now)
-    {
-        lock (_lock)
-            Of(request).Record(askedAt, now);
     }
 
     private AnswerTimes Of(Type request) =>

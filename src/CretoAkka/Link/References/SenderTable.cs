@@ -72,8 +72,8 @@ internal sealed class SenderTable : IReplyTargets
         lock (_lock)
         {
             entry = route.Origin is { } origin ? Add(origin, route.IsOfQuorum) : null;
-            if (entry is { IsAsk: true } && !route.IsOfQuorum) // AskQuorum times its own requests.
-                entry.Request = (message.ObjectOrSelf.GetType(), _clock.Now);
+            if (entry is { IsAsk: true, Request: null } && !route.IsOfQuorum) // AskQuorum times its own requests.
+                BeginRequest(entry, message.ObjectOrSelf.GetType());
         }
         var (serializer, manifest) = PathHeader.Write(message, path);
         var envelope = new RouteEnvelope(
@@ -92,9 +92,7 @@ internal sealed class SenderTable : IReplyTargets
         {
             if (!_byToken.TryGetValue(token, out var entry))
                 return null;
-            if (entry.Request is var (type, askedAt))
-                _peer.Answers.Record(type, askedAt, _clock.Now);
-            entry.Request = null;
+            EndRequest(entry, isAnswered: true);
             if (entry is { IsAsk: true, Unwatched: not null })
                 Remove(entry.Actor);
             return entry.Actor;
@@ -131,6 +129,7 @@ internal sealed class SenderTable : IReplyTargets
             if (!_byActor.Remove(sender, out var entry))
                 return;
             _byToken.Remove(entry.Token);
+            EndRequest(entry, isAnswered: false);
             if (entry.Unwatched is { } node)
                 _unwatched.Remove(node);
             if (entry.WatchedBy is not { } process)
@@ -164,6 +163,19 @@ internal sealed class SenderTable : IReplyTargets
             Remove(sender);
         else
             peer.Actor.Tell(new SenderEnded(sender), ActorRefs.NoSender);
+    }
+
+    private void BeginRequest(Entry ask, Type type)
+    {
+        ask.Request = (type, _clock.Now);
+        _peer.Answers.OnAsked(type, ask.Request.Value.At);
+    }
+
+    private void EndRequest(Entry ask, bool isAnswered)
+    {
+        if (ask.Request is var (type, askedAt))
+            _peer.Answers.OnEnded(type, isAnswered, askedAt, _clock.Now);
+        ask.Request = null;
     }
 
     private Entry Add(IActorRef sender, bool isOfQuorum)

@@ -51,13 +51,20 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
     }
 
     /// <summary>Calls <see cref="Revalidate"/> if any key has changed. Call it before you use a session.</summary>
-    public void FollowKeys()
+    /// <returns>
+    /// False if the peer's key was removed. Its sessions are then unusable, but are kept for the reason that
+    /// <see cref="Outbound.OutboundHandshake.IsSuspended"/> gives.
+    /// </returns>
+    public bool FollowKeys()
     {
         var version = by.KeysVersion;
         if (version == _keysVersion)
-            return;
+            return true;
+        if (!by.Knows(peer))
+            return false;
         _keysVersion = version;
         Revalidate();
+        return true;
     }
 
     /// <summary>Activates a proposed session, whose first frame has a valid MAC.</summary>

@@ -27,6 +27,12 @@ internal sealed class OutboundHandshake : IDisposable
     /// <summary>The keys of the session. Null until the peer has answered.</summary>
     public SessionKeys? Keys { get; private set; }
 
+    /// <summary>
+    /// Whether the peer's key was removed. The session then carries nothing, but is kept: if the same key came back, a
+    /// new session would repeat the messages in flight.
+    /// </summary>
+    public bool IsSuspended => _by.KeysVersion != _keysVersion && !_by.Knows(_peer);
+
     /// <summary>Adds this node's signature to a hello.</summary>
     public Hello Sign(Hello hello) =>
         hello with { Proof = new(_handshake.Key, _by.Sign(_handshake.Hello(hello.Ping))) };
@@ -62,11 +68,11 @@ internal sealed class OutboundHandshake : IDisposable
     /// </summary>
     public bool Fits(Welcome m) => m.Proof!.Key.Span.SequenceEqual((_welcome?.Proof!.Key ?? default).Span);
 
-    /// <summary>Returns whether the key that proved the session was removed or replaced since the last call.</summary>
+    /// <summary>Returns whether the key that proved the session was replaced since the last call.</summary>
     public bool IsRevoked()
     {
         var version = _by.KeysVersion;
-        if (_welcome is null || version == _keysVersion)
+        if (_welcome is null || version == _keysVersion || IsSuspended)
             return false;
         _keysVersion = version;
         return !IsSigned(_welcome);
