@@ -25,7 +25,8 @@ internal sealed class AnswerTimes
     private int _outstanding;
     private TimeSpan _slack;
     private TimeSpan _newestAnswered;
-    private TimeSpan? _silentSince;
+    private TimeSpan _waitingSince;
+    private TimeSpan _waited; // The longest wait without an answer, since the last answer.
 
     /// <summary>The median of the latest answer times. Null before the first answer.</summary>
     public TimeSpan? Typical { get; private set; }
@@ -33,8 +34,11 @@ internal sealed class AnswerTimes
     /// <summary>When the latest request was sent. Null before the first.</summary>
     public TimeSpan? AskedAt { get; private set; }
 
-    /// <summary>Returns the typical time, or the time since which the peer owes an answer if that is longer.</summary>
-    public TimeSpan Current(TimeSpan now) => Times.Max(Typical ?? TimeSpan.Zero, now - (_silentSince ?? now));
+    /// <summary>
+    /// Returns the typical time, or how long requests have waited since the last answer if that is more.
+    /// </summary>
+    public TimeSpan Current(TimeSpan now) =>
+        Times.Max(Typical ?? TimeSpan.Zero, _outstanding > 0 ? Times.Max(_waited, now - _waitingSince) : _waited);
 
     /// <summary>Returns what to expect of a request that is sent now.</summary>
     public AnswerForecast Forecast(TimeSpan now)
@@ -48,19 +52,24 @@ internal sealed class AnswerTimes
     /// <summary>Begins a request. <see cref="OnAnswered"/> or <see cref="OnUnanswered"/> must follow.</summary>
     public void OnAsked(TimeSpan now)
     {
-        _outstanding++;
+        if (_outstanding++ == 0)
+            _waitingSince = now;
         AskedAt = now;
-        _silentSince ??= now;
     }
 
     public void OnAnswered(TimeSpan askedAt, TimeSpan now)
     {
-        _silentSince = --_outstanding > 0 ? now : null;
+        _outstanding--;
+        (_waitingSince, _waited) = (now, TimeSpan.Zero);
         Record(askedAt, now);
     }
 
-    /// <summary>Ends a request. The peer counts as silent until it answers another one.</summary>
-    public void OnUnanswered() => _outstanding--;
+    /// <summary>Ends a request. The peer counts as at least as slow as that wait, until it answers again.</summary>
+    public void OnUnanswered(TimeSpan now)
+    {
+        _outstanding--;
+        _waited = Times.Max(_waited, now - _waitingSince);
+    }
 
     private void Record(TimeSpan askedAt, TimeSpan now)
     {

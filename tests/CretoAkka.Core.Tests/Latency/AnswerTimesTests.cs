@@ -30,12 +30,22 @@ public sealed class AnswerTimesTests
         _times.OnAsked(_now);
         Assert.Equal(Ms(20), _times.Forecast(_now).Expected);
 
-        _times.OnUnanswered();
-        _now += Ms(500);
+        _times.OnUnanswered(_now += Ms(500));
+        _now += Ms(300);
         Assert.Equal(Ms(500), _times.Forecast(_now).Expected);
 
         Answer(10);
         Assert.Equal(Ms(10), _times.Forecast(_now).Expected);
+    }
+
+    [Fact]
+    public void A_request_that_is_cancelled_early_says_nothing_against_the_peer()
+    {
+        Answer(10);
+        _times.OnAsked(_now);
+        _times.OnUnanswered(_now + Ms(2));
+
+        Assert.Equal(Ms(10), _times.Current(_now + Ms(5000)));
     }
 
     [Fact]

@@ -38,7 +38,7 @@ internal sealed class PeerAnswers
             if (isAnswered)
                 Of(request).OnAnswered(askedAt, now);
             else
-                Of(request).OnUnanswered();
+                Of(request).OnUnanswered(now);
         }
     }
 
