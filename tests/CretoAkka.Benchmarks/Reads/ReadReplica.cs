@@ -23,9 +23,16 @@ internal sealed class ReadReplica : ReceiveActor
             var reply = new ReadValue(read.Number, name);
             if (milliseconds < 1)
                 Sender.Tell(reply);
-            else // Akka's scheduler ticks only every 10 ms.
-                _ = Task.Delay(TimeSpan.FromMilliseconds(milliseconds)).PipeTo(Sender, Self, success: () => reply);
+            else
+                _ = Work(TimeSpan.FromMilliseconds(milliseconds)).PipeTo(Sender, Self, success: () => reply);
         });
+    }
+
+    // Akka's scheduler ticks only every 10 ms.
+    private static async Task Work(TimeSpan duration)
+    {
+        using var timer = new PeriodicTimer(duration);
+        await timer.WaitForNextTickAsync();
     }
 }
 

@@ -306,11 +306,12 @@ public sealed class StuckActorTests : TwoNodes
     [InlineData(1)]
     [InlineData(15)]
     [Trait("Category", "Long")]
-    public void The_messages_of_its_node_do_not_lift_the_limits_of_a_stuck_target(int statusEvery)
+    public void A_stuck_target_keeps_its_queue_whatever_else_its_node_sends(int statusEvery)
     {
         StayStuck(200, statusEvery, messagesPerSecond: 100);
 
-        Assert.Equal(1000, Stats.Queued);
+        Assert.InRange(Stats.Queued, 18_000, 20_000);
+        Assert.Equal((0, 0), (Stats.Ledger.Overflowed, Stats.Ledger.Expired));
     }
 
     [Fact]
