@@ -36,7 +36,7 @@ namespace CretoAkka.Channels.Shutdown;
 /// </remarks>
 internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
 {
-    // An actor may never finish or stop, so the wait for that gets only this share of the remaining time.
+    // An actor may never finish, so the wait for that gets only this share of the remaining time.
     private const double ShareOfActors = 0.8;
 
     private readonly Queue<Action> _stages;
@@ -59,7 +59,7 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
         IEnumerable<IActorRef> circuits, IActorRef router, NodeContext node, Begin begin, IActorRef asker)
     {
         var (recipients, deadline) = (node.Recipients, Now + begin.Timeout);
-        Action[] preparation = begin.IsLast ? [() => StopApplication(begin.Timeout * ShareOfActors)] :
+        Action[] preparation = begin.IsLast ? [() => StopApplication(begin.Timeout / 2)] :
         [
             () => Request(circuits, new Begin(begin.Timeout / 2)),
             .. DrainWith(Intake.Replies),
@@ -146,6 +146,7 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
         }
     }
 
+    // Actors that are still stopping after this time compete with the flush, which therefore needs as long again.
     private void StopApplication(TimeSpan time)
     {
         _awaited++;
