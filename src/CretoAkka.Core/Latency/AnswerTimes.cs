@@ -64,7 +64,7 @@ internal sealed class AnswerTimes
         Record(askedAt, now);
     }
 
-    /// <summary>Ends a request. The peer counts as at least as slow as that wait, until it answers again.</summary>
+    /// <summary>Ends a request without an answer. Its wait is the minimum forecast until the next answer.</summary>
     public void OnUnanswered(TimeSpan now)
     {
         _outstanding--;

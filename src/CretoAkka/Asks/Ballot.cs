@@ -116,7 +116,7 @@ internal sealed class Ballot<T>
     }
 }
 
-/// <summary>What a member's reply is worth.</summary>
+/// <summary>Whether a member's reply counts, and under which key.</summary>
 /// <param name="Reply">The reply. Null if it is a failure, has another type, or is not proven.</param>
 /// <param name="Key">The key on which the replies must agree.</param>
 /// <param name="Objection">Why the reply does not count. Null if it counts.</param>

@@ -24,7 +24,7 @@ internal sealed class QuorumAsks(ExtendedActorSystem system, NodeContext node, P
     private static readonly TimeSpan MaxTimeout = TimeSpan.FromDays(24); // Longer ones overflow some timers.
 
     private readonly PeerAnswers _ownAnswers = new();
-    private readonly TargetFinder _ownActors = new(system); // Used only while the peers are held still.
+    private readonly TargetFinder _ownActors = new(system); // Used only under the lock of the peer table.
     private long _senders;
 
     public TimeSpan Now => node.Clock.Now;
@@ -51,7 +51,7 @@ internal sealed class QuorumAsks(ExtendedActorSystem system, NodeContext node, P
             return Task.FromCanceled<IReadOnlyDictionary<PeerId, T>>(cancellationToken);
 
         // A stand-in would answer twice: for itself, and for the member that it replaces. Without an expiry, a member
-        // that returns would first have to serve all the calls that have ended meanwhile. If the traits cannot be had,
+        // that returns would first have to serve all the calls that have ended meanwhile. If the traits are invalid,
         // the circuits refuse the request and say why.
         var traits = node.Traits.TryGet(request, given: null, out var declared, out _)
             ? declared with { Substitutable = false, Expiry = declared.Expiry ?? timeout }
@@ -83,7 +83,9 @@ internal sealed class QuorumAsks(ExtendedActorSystem system, NodeContext node, P
             member.Own!.Tell(request.Payload, sender);
     }
 
-    /// <summary>Returns whether a reply comes from its member, as far as this node asks for proof.</summary>
+    /// <summary>
+    /// Returns whether the member's key proves a reply. Local actors and nodes without keys need no proof.
+    /// </summary>
     public bool IsProven(in Member member, IActorRef? sender) =>
         !HasKeys
         || member.Gate is null or { Peer.OwnTransport: LocalTransport }

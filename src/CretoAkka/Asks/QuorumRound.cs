@@ -167,7 +167,7 @@ internal sealed class QuorumRound<T>(QuorumAsks node, Member[] members, Type req
     }
 }
 
-/// <summary>Gets what is told to the senders of a round's requests, on any thread.</summary>
+/// <summary>Receives the replies to a round's requests, on any thread.</summary>
 internal interface IReplyListener
 {
     void OnReply(MemberRequest request, object reply, IActorRef? sender);

@@ -12,8 +12,8 @@ namespace CretoAkka.Diagnostics;
 /// <remarks>
 /// <para>
 /// The meter has the instruments of <see cref="Metrics.PeerCatalogue"/> and <see cref="Metrics.NodeCatalogue"/>, under
-/// shorter names (<c>circuit_breaker_trips_total</c> is <c>circuit_breaker.trips</c>), and two histograms in
-/// seconds. The meter exists only if <c>creto.metrics.enabled</c> is on. Each actor
+/// shorter names (<c>circuit_breaker_trips_total</c> is <c>circuit_breaker.trips</c>), and two histograms in seconds.
+/// The meter exists only if <c>creto.metrics.enabled</c> is on. Each actor
 /// system has its own meter, with the name of the node in the tag <c>creto.node</c>. Each named instance of circuits
 /// also has its own meter, with the instance's name in the tag <c>creto.instance</c>.
 /// </para>

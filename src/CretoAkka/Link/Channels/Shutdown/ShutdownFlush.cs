@@ -146,7 +146,7 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
         }
     }
 
-    // Actors that are still stopping after this time compete with the flush, which therefore needs as long again.
+    // The last flush keeps the other half of the time, because actors that are still stopping slow it down.
     private void StopApplication(TimeSpan time)
     {
         _awaited++;
