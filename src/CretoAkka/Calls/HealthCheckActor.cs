@@ -59,6 +59,7 @@ internal sealed class HealthCheckActor : ReceiveActor, IWithTimers
             Context.Stop(Self);
             return;
         }
+        _gate.AdvanceTime(); // A force may end at this moment, before the circuit's own timer has fired.
         var circuit = _gate.Circuit;
         Schedule();
         var isAnswering = circuit.AdmitsFreely && _gate.Now - _gate.Latency.LastAnswer < Pings.KeepAlive;

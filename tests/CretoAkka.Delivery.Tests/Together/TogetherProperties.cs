@@ -16,6 +16,10 @@ public sealed class TogetherProperties
     public void Members_leave_services_alone() => Check(Services, ServiceWorld.Draw, firstSeed: 1, runs: 10);
 
     [Fact]
+    public void A_health_check_that_is_due_when_a_force_ends_runs_in_every_order() =>
+        Check(Services, ServiceWorld.Draw, firstSeed: 837592250, runs: 1);
+
+    [Fact]
     [Trait("Category", "Long")]
     public void Members_leave_services_alone_for_many_other_seeds() =>
         Check(Services, ServiceWorld.Draw, LongSeeds.First, LongSeeds.Count(300));

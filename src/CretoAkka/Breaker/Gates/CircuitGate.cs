@@ -128,6 +128,13 @@ internal sealed class CircuitGate : ICircuitView
             return StatsLocked(AdvanceTimeLocked());
     }
 
+    /// <summary>Applies the transitions that elapsed time has made due.</summary>
+    public void AdvanceTime()
+    {
+        lock (_lock)
+            AdvanceTimeLocked();
+    }
+
     /// <summary>
     /// Applies an input that cannot open a closed circuit and so needs no slot in the isolation budget: a command that
     /// closes the circuit, an answer from the peer, or elapsed time.
@@ -628,7 +635,10 @@ internal sealed class CircuitGate : ICircuitView
         var now = AdvanceTimeLocked();
         var step = StepWithinBudgetLocked(input, rank, _average, now, out var refusal, isOverride);
         var reply = CommitLocked(step, now);
-        NotifyRefusalLocked(refusal, TransitionCause.None, now);
+        if (rank != IsolationRank.ForcedOpen)
+            NotifyRefusalLocked(refusal, TransitionCause.None, now);
+        else if (refusal != IsolationRefusal.None)
+            _counters.Increment(refusal); // The peer has not failed. The reply tells the operator.
         return reply;
     }
 
