@@ -398,13 +398,13 @@ internal sealed class HoconReader(
 
     // Excludes the characters that HOCON reserves, and invisible ones.
     private static bool IsTextCharacter(char c) =>
-        !char.IsControl(c) && !char.IsWhiteSpace(c) && c != TextCursor.End && !Reserved.Contains(c);
+        !char.IsControl(c) && !TextCursor.IsWhiteSpace(c) && c != TextCursor.End && !Reserved.Contains(c);
 }
 
 /// <summary>A position in a text. A carriage return counts as a blank, so both LF and CRLF line endings work.</summary>
 internal sealed class TextCursor(string text, string source)
 {
-    private int _index = text.StartsWith('\uFEFF') ? 1 : 0;
+    private int _index;
     private int _line = 1;
     private int _lineStart = text.StartsWith('\uFEFF') ? 1 : 0;
 
@@ -436,7 +436,10 @@ internal sealed class TextCursor(string text, string source)
 
     public char PeekAt(int offset) => _index + offset < text.Length ? text[_index + offset] : End;
 
-    public static bool IsBlank(char c) => c != '\n' && char.IsWhiteSpace(c);
+    // HOCON counts a byte order mark as white space. Files that were joined have one in the middle.
+    public static bool IsWhiteSpace(char c) => char.IsWhiteSpace(c) || c == '\uFEFF';
+
+    public static bool IsBlank(char c) => c != '\n' && IsWhiteSpace(c);
 
     public char Consume()
     {
@@ -471,7 +474,7 @@ internal sealed class TextCursor(string text, string source)
     {
         while (!AtEnd)
         {
-            if (char.IsWhiteSpace(Current))
+            if (IsWhiteSpace(Current))
                 Consume();
             else if (AtComment)
                 SkipLine();

@@ -26,6 +26,8 @@ public sealed class HoconReaderTests
         { "a = \"\"\"ends in a quote\"\"\"\"", "ends in a quote\"" },
         { "a = \"\\\"\\\\\\/\\b\\f\\n\\r\\t\\u0041\"", "\"\\/\b\f\n\r\tA" },
         { "\uFEFFa = 5s\r\n", "5s" },
+        { "\uFEFFa = 1s\n\uFEFFa = 5s\n", "5s" },
+        { "\uFEFFa = 5s\uFEFF# the second file\n", "5s" },
         { "\r\n\r\na = 5s\r\nb = 1\r\n", "5s" },
         { "b { c = 1 }\na = ${b.c}s", "1s" },
         { "a = ${b}\nb = later", "later" },
