@@ -6,17 +6,14 @@ namespace CretoAkka.Clustering;
 /// Keeps the peers that are not in the cluster for as long as the application declares them as members, so that their
 /// messages wait for their next process. Used only by the sensor.
 /// </summary>
-internal sealed class AbsentMembers(PeerCircuits circuits, ClusterSensorOptions options, IWithTimers sensor)
+internal sealed class AbsentMembers(PeerCircuits circuits, IWithTimers sensor)
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
-
-    /// <summary>Returns whether the application, rather than the sensor, has declared a peer as a member.</summary>
-    public bool IsDeclared(PeerId peer) => !options.DeclaresMembers && circuits.IsMember(peer);
 
     /// <summary>Removes a peer that is not in the cluster, now or as soon as it is no longer a member.</summary>
     public void RemoveUnlessDeclared(PeerId peer)
     {
-        if (IsDeclared(peer))
+        if (circuits.IsDeclaredMember(peer))
             sensor.Timers.StartSingleTimer(new Due(peer), new Due(peer), CheckInterval);
         else
             circuits.RemovePeer(peer);

@@ -36,7 +36,7 @@ public static class ClusterSensor
     /// <example>
     /// <code>
     /// var system = ActorSystem.Create("node", "akka.actor.provider = cluster");
-    /// var sensor = ClusterSensor.Start(system, new ClusterSensorOptions { DeclaresMembers = false });
+    /// var sensor = ClusterSensor.Start(system);
     /// </code>
     /// </example>
     public static IActorRef Start(ActorSystem system, ClusterSensorOptions? options = null)

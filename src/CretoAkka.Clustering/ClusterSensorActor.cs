@@ -32,7 +32,6 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     private readonly EarlyPeers _early;
     private readonly AbsentMembers _absent;
     private readonly Successors _successors;
-    private bool _hasWarnedOfReplacing;
 
     /// <summary>Returns the props of the actor.</summary>
     public static Props Props(PeerCircuits circuits, ClusterSensorOptions options) =>
@@ -43,8 +42,8 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     {
         (_circuits, _options) = (circuits, options);
         _table = new(_circuits.Self, _cluster.SelfAddress, NameOf);
-        _absent = new(circuits, options, this);
-        _successors = new(NameOfMember, _absent.IsDeclared);
+        _absent = new(circuits, this);
+        _successors = new(NameOfMember, _circuits.IsDeclaredMember);
         _early = new(circuits, _absent, this);
         _leaving = new(_early.RemoveUnlessRestarted, this);
         ReceiveChange<CurrentClusterState>(OnSnapshot);
@@ -204,8 +203,8 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
 
     // A declared member keeps the address of its old process after that has left the table.
     private bool IsElsewhere(PeerId peer, Address address) => _table.IsElsewhere(peer, address)
-        || (_absent.IsDeclared(peer) && _table.At(address) != peer && _circuits.Find(peer)?.Peer.Address is { } kept
-            && ActorPath.Parse(kept).Address != address);
+        || (_circuits.IsDeclaredMember(peer) && _table.At(address) != peer
+            && _circuits.Find(peer)?.Peer.Address is { } kept && ActorPath.Parse(kept).Address != address);
 
     private void AddEarly(Peer peer, ClusterNode node)
     {
@@ -286,19 +285,22 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     private void Remove(MemberRemoved removed)
     {
         var address = removed.Member.Address;
+        var wasLeaving = _leaving.OnRemoved(address, out var hasStopped);
+        if (_up.TryGetValue(address, out var running) && running.UniqueAddress != removed.Member.UniqueAddress)
+            return; // The next process at that address was reported first.
         _unnamed.Remove(address);
         _up.Remove(address);
         if (_table.At(address) is { } name) // An earlier node of that name may still be up, and then gets it back.
             OnMembersUp([.. _up.Values.Where(other => NameOf(new(other.Address, other.Roles)) == name)]);
         var wasDowned = removed.PreviousStatus == MemberStatus.Down;
-        if (_leaving.OnRemoved(address, out var hasStopped) || !wasDowned || !_options.KeepsDownedMembers)
+        if (wasLeaving || !wasDowned || !_options.KeepsDownedMembers)
             Leave(removed.Member.UniqueAddress, hasStopped || wasDowned);
         else if (_table.At(address) is { } peer)
         {
             var retry = _cluster.Settings.RetryUnsuccessfulJoinAfter ?? _cluster.Settings.SeedNodeTimeout;
             Timers.StartSingleTimer(peer, new StillDown(peer), JoinAttempts * retry);
             _circuits.Hint(peer, PeerHint.MayBeGone);
-            if (_absent.IsDeclared(peer))
+            if (_circuits.IsDeclaredMember(peer))
                 Leave(removed.Member.UniqueAddress, hasStopped: true); // It stays a peer while it is declared.
         }
     }
@@ -345,20 +347,8 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
 
     private void DeclareMembers()
     {
-        if (!_options.DeclaresMembers || !_table.IsMember)
-            return;
-        var before = _circuits.GetQuorum().Membership?.Epoch;
-        if (before != _circuits.Cluster.DeclaredEpoch && !_hasWarnedOfReplacing)
-        {
-            _hasWarnedOfReplacing = true;
-            _log.Warning(
-                "The nodes of the cluster replace the members that you have declared, so even a node that runs alone "
-                + "has a quorum. To keep your list, set ClusterSensorOptions.DeclaresMembers to false");
-        }
-        var epoch = (before ?? 0) + 1;
-        _circuits.SetMembership(epoch, _table.Members);
-        _circuits.Cluster.DeclaredEpoch = epoch;
-        _log.Info("Members of epoch {Epoch}: {Members}", epoch, string.Join(", ", _table.Members));
+        if (_options.DeclaresMembers && _table.IsMember && _circuits.SetMembersOfCluster(_table.Members) is { } epoch)
+            _log.Info("Members of epoch {Epoch}: {Members}", epoch, string.Join(", ", _table.Members));
     }
 
     private void Hint(Address address, PeerHint hint)

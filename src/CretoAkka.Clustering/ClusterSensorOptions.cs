@@ -25,13 +25,13 @@ public sealed record ClusterSensorOptions
     public Func<ClusterNode, string> Target { get; init; } = static node => node.Address + "/user/replica";
 
     /// <summary>
-    /// Whether the cluster's nodes are declared as the members of the protocol. Each change begins a new epoch, and all
-    /// members have the same weight. Default: true.
+    /// Whether the cluster's nodes are the members of the protocol for as long as the application declares none. Each
+    /// change begins a new epoch, and all members have the same weight. Default: true.
     /// </summary>
     /// <remarks>
-    /// If your protocol has its own list of members, or nodes may lie, set this to false and declare the members in the
-    /// settings or with <see cref="PeerCircuits.SetMembership(long, IEnumerable{PeerId})"/>. A declared member then
-    /// stays a peer while it is not in the cluster, and its messages wait for its next process.
+    /// If your protocol has its own list of members, or nodes may lie, declare the members in the settings or with
+    /// <see cref="PeerCircuits.SetMembership(long, IEnumerable{PeerId})"/>. A declared member stays a peer while it is
+    /// not in the cluster, and its messages wait for its next process.
     /// </remarks>
     public bool DeclaresMembers { get; init; } = true;
 

@@ -21,7 +21,7 @@ internal sealed class EarlyPeers(PeerCircuits circuits, AbsentMembers absent, IW
     /// <remarks>The peer still counts against <c>max-unknown-peers</c>. A declared member is never moved.</remarks>
     public void Add(Peer peer, string address)
     {
-        var mayMove = Contains(peer) && !absent.IsDeclared(peer.Id);
+        var mayMove = Contains(peer) && !circuits.IsDeclaredMember(peer.Id);
         if ((!peer.TakesMessages || mayMove) && circuits.TrySetAddress(peer, address))
             Watch(peer.Id, address);
     }

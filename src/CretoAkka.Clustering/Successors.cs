@@ -38,7 +38,8 @@ internal sealed class Successors(Func<Member, PeerId?> nameOf, Func<PeerId, bool
                 _unreachable.UnionWith(state.Unreachable.Select(member => member.Address));
                 break;
             case MemberRemoved removed:
-                _members.Remove(removed.Member.Address);
+                if (_members.GetValueOrDefault(removed.Member.Address)?.UniqueAddress == removed.Member.UniqueAddress)
+                    _members.Remove(removed.Member.Address);
                 _unreachable.Remove(removed.Member.Address);
                 break;
             case IMemberEvent changed:

@@ -141,7 +141,7 @@ public sealed partial class PeerCircuits
             throw Refuse(MembersReader.Path, "none", "members, because this node started with some");
         var membership = new Membership(
             after.Epoch, _node.Name, after.Members.ToDictionary(m => m.Key.Value, m => m.Value), after.FaultModel);
-        var epoch = _budget.Now.Membership?.Epoch ?? -1;
+        var epoch = _budget.Now.Membership is { IsFromCluster: false } declared ? declared.Epoch : -1;
         if (after.Epoch <= epoch && !membership.Repeats(_budget.Now.Membership))
             throw Refuse(
                 "quorum.epoch",

@@ -37,7 +37,7 @@ builder.Services.AddAkka("shop", akka => akka
             options.Quorum.Members[member] = 1;
     })
     .WithActors((system, _) => system.ActorOf(Props.Create(() => new Replica()), "replica"))
-    .WithClusterSensor(new() { DeclaresMembers = false }));
+    .WithClusterSensor());
 builder.Services.AddHealthChecks().AddCircuitBreakers();
 await builder.Build().RunAsync();
 

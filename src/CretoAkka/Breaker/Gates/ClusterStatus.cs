@@ -18,9 +18,6 @@ internal sealed class ClusterStatus(bool isExpected)
     /// <summary>Whether this node has taken over its name, but cannot come up until a process is downed.</summary>
     public bool IsWeaklyUp { get => _isWeaklyUp; set => _isWeaklyUp = value; }
 
-    /// <summary>The epoch that a sensor has declared last, or null. Only sensors use it, one after the other.</summary>
-    public long? DeclaredEpoch { get; set; }
-
     /// <summary>Whether a sensor adds the nodes of the cluster as peers.</summary>
     public bool AddsPeers => _sensor is not null;
 
