@@ -18,8 +18,9 @@ internal sealed class CollectionConverters : JsonConverterFactory
 
     // .NET already hashes strings with a random key.
     public override bool CanConvert(Type typeToConvert) => MemberTypes.KeyOf(typeToConvert) is { } key
-        && MemberTypes.IsKey(key)
-        && (key != typeof(string) || MemberTypes.IsSet(typeToConvert) || MemberTypes.IsSorted(typeToConvert));
+        && (MemberTypes.IsSet(typeToConvert)
+            ? MemberTypes.IsSetElement(key)
+            : MemberTypes.IsKey(key) && (key != typeof(string) || MemberTypes.IsSorted(typeToConvert)));
 
     public override JsonConverter CreateConverter(Type typeToConvert, JsonSerializerOptions options)
     {

@@ -1,26 +1,37 @@
+using System.Collections;
 using System.Numerics;
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
 namespace CretoAkka.Payloads;
 
 /// <summary>
-/// Compares simple values as usual, but hashes them with a random key, so that a peer cannot make them collide.
+/// Compares the keys of a collection as usual, but hashes them with a random key, so that a peer cannot make them
+/// collide.
 /// </summary>
 /// <remarks>
 /// It uses the keyed hash that .NET has for strings. <see cref="HashCode"/> would not do: it starts from the value's
 /// own hash code, and its algorithm has collisions that work with every seed.
 /// </remarks>
-internal sealed class KeyedComparer<T> : IEqualityComparer<T>
+internal sealed class KeyedComparer<T> : EqualityComparer<T>
 {
     /// <summary>The comparer.</summary>
     public static readonly KeyedComparer<T> Instance = new();
 
-    public bool Equals(T? x, T? y) => EqualityComparer<T>.Default.Equals(x, y);
+    // The fields of a record or a tuple. Null for a simple value.
+    private readonly (FieldInfo Field, IEqualityComparer Comparer)[]? _fields = MemberTypes.IsSimple(typeof(T))
+        ? null
+        : [.. StateFields.AllOf(typeof(T)).Select(field => (field, ComparerOf(field.FieldType)))];
+
+    public override bool Equals(T? x, T? y) => EqualityComparer<T>.Default.Equals(x, y);
 
     // Equal values can have different bits, such as 1.0 and 1.00, or one instant in two time zones.
-    public int GetHashCode(T obj) => obj switch
+    public override int GetHashCode(T obj) => obj switch
     {
+        null => 0,
+        _ when _fields is not null => _fields.Aggregate(
+            0, (hash, one) => HashBits((hash, one.Field.GetValue(obj) is { } x ? one.Comparer.GetHashCode(x) : 0))),
         string or PeerId => obj.GetHashCode(),
         DateTime time => HashBits(time.Ticks),
         DateTimeOffset time => HashBits(time.UtcTicks),
@@ -31,6 +42,9 @@ internal sealed class KeyedComparer<T> : IEqualityComparer<T>
         BigInteger number => HashBytes(number.ToByteArray()),
         _ => HashBits(obj),
     };
+
+    private static IEqualityComparer ComparerOf(Type type) => (IEqualityComparer)Activator.CreateInstance(
+        typeof(KeyedComparer<>).MakeGenericType(Nullable.GetUnderlyingType(type) ?? type))!;
 
     private static int Hash(double number) => HashBits(number == 0 || double.IsNaN(number) ? 0 : number);
 

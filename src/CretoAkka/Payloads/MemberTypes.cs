@@ -1,7 +1,9 @@
 using System.Collections;
 using System.Collections.Frozen;
 using System.Collections.Immutable;
+using System.Collections.ObjectModel;
 using System.Numerics;
+using System.Reflection;
 using System.Runtime.CompilerServices;
 
 namespace CretoAkka.Payloads;
@@ -24,6 +26,7 @@ internal static class MemberTypes
     [
         typeof(List<>), typeof(IList<>), typeof(ICollection<>), typeof(IEnumerable<>), typeof(IReadOnlyList<>),
         typeof(IReadOnlyCollection<>), typeof(ImmutableArray<>), typeof(ImmutableList<>), typeof(IImmutableList<>),
+        typeof(ReadOnlyCollection<>), typeof(Queue<>), typeof(Stack<>), typeof(LinkedList<>),
     ]).ToFrozenSet();
 
     private static readonly FrozenSet<Type> Sets = ((Type[])
@@ -105,6 +108,12 @@ internal static class MemberTypes
     public static bool IsKey(Type type) => IsSimple(type)
         && type != typeof(byte[]) && type != typeof(Memory<byte>) && type != typeof(ReadOnlyMemory<byte>);
 
+    /// <summary>
+    /// Returns whether a type may be in a set: a key, or a record or tuple of such types. A record must not have an
+    /// <c>Equals</c> of its own, because <see cref="KeyedComparer{T}"/> hashes all its fields.
+    /// </summary>
+    public static bool IsSetElement(Type type) => IsSetElement(type, levels: 3);
+
     /// <summary>Returns the key and value types of a dictionary, or null if the type is not a dictionary.</summary>
     public static (Type Key, Type Value)? EntryOf(Type type) => Is(type, Dictionaries)
         ? (type.GenericTypeArguments[0], type.GenericTypeArguments[1])
@@ -127,6 +136,17 @@ internal static class MemberTypes
     /// <summary>Returns whether a value is a default <see cref="ImmutableArray{T}"/>, which throws when used.</summary>
     public static bool IsDefaultArray(object value) =>
         IsImmutableArray(value.GetType()) && value.Equals(RuntimeHelpers.GetUninitializedObject(value.GetType()));
+
+    private static bool IsSetElement(Type type, int levels) => IsKey(type)
+        || (levels > 0 && ComparesAllFields(type) && StateFields.AllOf(type).All(
+            field => IsSetElement(Nullable.GetUnderlyingType(field.FieldType) ?? field.FieldType, levels - 1)));
+
+    private static bool ComparesAllFields(Type type) => (IsTuple(type) && type.IsAssignableTo(typeof(ITuple)))
+        || (!type.IsAbstract && type != typeof(object) && HasGeneratedEquals(type));
+
+    private static bool HasGeneratedEquals(Type type) => type == typeof(object) || type == typeof(ValueType)
+        || (type.GetMethod(nameof(Equals), BindingFlags.Public | BindingFlags.Instance, [type]) is { } equals
+            && equals.IsDefined(typeof(CompilerGeneratedAttribute)) && HasGeneratedEquals(type.BaseType!));
 
     private static bool Is(Type type, FrozenSet<Type> definitions) =>
         type.IsConstructedGenericType && definitions.Contains(type.GetGenericTypeDefinition());

@@ -77,10 +77,10 @@ public sealed class AdviceTests() : CodecTest("""
             Fix = ("use bytes", new List<byte[]> { new byte[2] })
         },
         ["a set of numbers"] = new(_ => new HashSet<int>(), [typeof(HashSet<int>)], Trust: true),
-        ["a queue"] = new(_ => new Queue<int>(), [], Trust: true) { Fix = ("use an array", new List<int>()) },
+        ["a queue"] = new(_ => new ConcurrentQueue<int>(), [], Trust: true) { Fix = ("use an array", new List<int>()) },
         ["a segment"] = new(_ => new ArraySegment<byte>([1]), []) { Fix = ("use an array", new byte[1]) },
         ["a query of numbers"] = new(_ => Enumerable.Range(0, 2), []) { Fix = ("use an array", new int[1]) },
-        ["a list of queues"] = new(_ => new List<Queue<int>>(), [], Trust: true)
+        ["a list of queues"] = new(_ => new List<ConcurrentQueue<int>>(), [], Trust: true)
         {
             Fix = ("use an array", new List<int[]>()),
         },
@@ -89,7 +89,8 @@ public sealed class AdviceTests() : CodecTest("""
         {
             Fix = ("use an array", new KeyValuePair<int, int>[1]),
         },
-        ["a queue as a type argument"] = new(_ => new Box<Queue<int>>(new()), [typeof(Box<int[]>)], Trust: true)
+        ["a queue as a type argument"] = new(
+            _ => new Box<ConcurrentQueue<int>>(new()), [typeof(Box<int[]>)], Trust: true)
         {
             Fix = ("use an array", new Box<int[]>([])),
         },
@@ -244,9 +245,9 @@ public sealed class AdviceTests() : CodecTest("""
         var map = items.ToDictionary(item => item);
         IEnumerable[] collections =
         [
-            items.AsReadOnly(), new Collection<int>(items), new ObservableCollection<int>(items), new Queue<int>(items),
-            new LinkedList<int>(items), new SortedSet<int>(items), new ConcurrentQueue<int>(items),
-            new Stack<int>(items), new ConcurrentStack<int>(items), ImmutableStack.Create(items), new Stack(items),
+            new Collection<int>(items), new ObservableCollection<int>(items),
+            new SortedSet<int>(items), new ConcurrentQueue<int>(items),
+            new ConcurrentStack<int>(items), ImmutableStack.Create(items), new Stack(items),
             ImmutableQueue.Create(items), items.ToImmutableSortedSet(), items.ToFrozenSet(), new ArrayList(items),
             new ArraySegment<int>(items), items.Select(item => item), items.Where(_ => true), items.ToLookup(_ => 1),
             map.Keys, map.Values, map.AsReadOnly(), map.ToImmutableSortedDictionary(), map.ToFrozenDictionary(),
