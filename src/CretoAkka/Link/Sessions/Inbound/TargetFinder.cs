@@ -5,7 +5,9 @@ using CretoAkka.Wire;
 namespace CretoAkka.Sessions.Inbound;
 
 /// <summary>Finds the local actors that a peer sends messages to. Used by the actor of one circuit only.</summary>
-internal sealed class TargetFinder(ExtendedActorSystem system)
+/// <param name="system">The actor system of this node.</param>
+/// <param name="onDeployed">Gets each path at which the actor is deployed to another node, and so is not found.</param>
+internal sealed class TargetFinder(ExtendedActorSystem system, Action<string>? onDeployed = null)
 {
     private const int MaxPathLength = 2048;
     private const string Users = "user";
@@ -51,6 +53,8 @@ internal sealed class TargetFinder(ExtendedActorSystem system)
         var full = path.Split('/').Skip(1).Aggregate<string, ActorPath>(
             new RootActorPath(system.Provider.DefaultAddress), static (parent, name) => parent / name);
         var found = system.Provider.ResolveActorRef(full);
+        if (found is IActorRefScope { IsLocal: false })
+            onDeployed?.Invoke(path);
         return found is EmptyLocalActorRef || found.IsNobody() || !IsUsers(found) ? null : found;
     }
 
