@@ -17,7 +17,7 @@ internal sealed class HostedSettings : Setup
     private readonly List<Func<CretoConfiguration, CretoConfiguration>> _sections = [];
     private readonly List<Func<CretoConfiguration, CretoConfiguration>> _options = [];
     private readonly List<string> _paths = [];
-    private readonly List<IConfiguration> _sources = [];
+    private readonly List<SectionSource> _sources = [];
 
     private HostedSettings(AkkaConfigurationBuilder builder) => _builder = builder;
 
@@ -43,8 +43,9 @@ internal sealed class HostedSettings : Setup
 
     public void Add(string root, IConfiguration section)
     {
-        _sources.Add(section);
-        Add(_sections, below => SectionLayer.Over(below, root, section));
+        var source = new SectionSource(section);
+        _sources.Add(source);
+        Add(_sections, below => SectionLayer.Over(below, root, source.Read()));
     }
 
     public void Add(string root, CretoOptions options) =>

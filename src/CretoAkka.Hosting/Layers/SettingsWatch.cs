@@ -17,15 +17,14 @@ internal sealed class SettingsWatch : IDisposable
     private readonly FileWatch _watch;
     private readonly List<HostedFile> _files;
     private readonly List<IDisposable> _tokens;
-    private readonly SourceGuard _guard;
+    private readonly List<SectionSource> _sources;
     private bool _isDisposed;
 
-    private SettingsWatch(ActorSystem system, IEnumerable<string> paths, List<IConfiguration> sources)
+    private SettingsWatch(ActorSystem system, IEnumerable<string> paths, List<SectionSource> sources)
     {
-        _system = system;
+        (_system, _sources) = (system, sources);
         var root = DependencyResolver.For(system).Resolver.GetService<IConfiguration>();
-        _guard = new SourceGuard(sources, root as IConfigurationRoot);
-        if (root is not null && MisnamedSection.Find(sources, root) is var (empty, filled))
+        if (root is not null && MisnamedSection.Find(sources.Select(one => one.Section), root) is var (empty, filled))
             system.Log.Warning(
                 "The circuits got the section {Section}, which is empty, and ignore the section {Other}. Use one name "
                 + "in the configuration and in GetSection",
@@ -33,12 +32,15 @@ internal sealed class SettingsWatch : IDisposable
         _files = [.. paths.Select(path => new HostedFile(path))];
         _watch = new FileWatch(system.Log, Reload, TimeProvider.System);
         lock (_reloading) // The file watch may call Reload before this constructor has finished.
+        {
             ReadFiles();
-        _tokens = [.. sources.Select(source => ChangeToken.OnChange(source.GetReloadToken, Reload))];
+            AcceptSections();
+        }
+        _tokens = [.. sources.Select(source => ChangeToken.OnChange(source.Section.GetReloadToken, Reload))];
     }
 
     /// <summary>Starts watching, until the actor system terminates.</summary>
-    public static void Start(ActorSystem system, IEnumerable<string> paths, List<IConfiguration> sources) =>
+    public static void Start(ActorSystem system, IEnumerable<string> paths, List<SectionSource> sources) =>
         system.RegisterOnTermination(new SettingsWatch(system, paths, sources).Dispose);
 
     /// <inheritdoc/>
@@ -59,11 +61,6 @@ internal sealed class SettingsWatch : IDisposable
         {
             if (_isDisposed || _system.WhenTerminated.IsCompleted)
                 return;
-            if (_guard.Emptied() is { } source)
-            {
-                _watch.AwaitContent($"{source} has lost all its values: its file may be damaged or missing");
-                return;
-            }
             var refusals = new List<string>();
             Try(ReadFiles, "", refusals);
             if (refusals.Count == 0)
@@ -73,8 +70,19 @@ internal sealed class SettingsWatch : IDisposable
                 foreach (var circuits in PeerCircuits.FindAll(_system))
                     Try(() => circuits.ReloadSettings(), circuits.Instance, refusals);
             }
+            if (refusals.Count == 0)
+                AcceptSections();
             _watch.Refuse(string.Join('\n', refusals));
         }
+    }
+
+    private void AcceptSections()
+    {
+        foreach (var provider in _sources.SelectMany(source => source.Accept()))
+            _system.Log.Warning(
+                "{Source} has become empty, damaged or missing, so its settings stay in force until this node "
+                + "restarts. To remove them now, leave the section in that file, without its keys",
+                provider.ToString());
     }
 
     private static void Try(Action action, string instance, List<string> refusals)
@@ -132,52 +140,5 @@ internal sealed class HostedFile(string path)
         var before = _rest;
         _rest = configuration.ToOwnConfig(without: "creto").ToString();
         return before is not null && before != _rest;
-    }
-}
-
-/// <summary>
-/// Detects a source of the circuits' settings that has lost all its values, as happens when its file is broken or
-/// missing. Reloading the settings then would replace those values with defaults. Not thread-safe.
-/// </summary>
-internal sealed class SourceGuard
-{
-    private readonly List<(string Name, Func<bool> HasValues, Func<bool> HasSettings)> _sources = [];
-
-    // Indexes into _sources. Names would not do, because several providers can have the same name.
-    private readonly HashSet<int> _filled = [];
-
-    /// <param name="sections">The sections that set the circuits' settings.</param>
-    /// <param name="root">The configuration of the host, or null if it is not available.</param>
-    public SourceGuard(IEnumerable<IConfiguration> sections, IConfigurationRoot? root)
-    {
-        foreach (var section in sections)
-        {
-            var name = section is IConfigurationSection { Path: var path } ? $"Section {path}" : "The configuration";
-            _sources.Add((name, () => section.GetChildren().Any(), () => section.GetChildren().Any()));
-        }
-        var paths = sections.Select(section => (section as IConfigurationSection)?.Path).ToList();
-        foreach (var provider in root?.Providers ?? [])
-        {
-            bool HasKeys(string? below) => provider.GetChildKeys([], below).Any();
-            _sources.Add(($"{provider}", () => HasKeys(below: null), () => paths.Exists(HasKeys)));
-        }
-        Emptied();
-    }
-
-    /// <summary>
-    /// Returns the name of a source that had settings and is now empty, or null if there is no such source.
-    /// </summary>
-    public string? Emptied()
-    {
-        foreach (var (index, (name, hasValues, hasSettings)) in _sources.Index())
-        {
-            if (hasSettings())
-                _filled.Add(index);
-            else if (hasValues())
-                _filled.Remove(index);
-            else if (_filled.Contains(index))
-                return name;
-        }
-        return null;
     }
 }

@@ -19,7 +19,7 @@ internal static class AppSettingsFile
     /// <summary>Returns the defaults with the section of a file on top.</summary>
     /// <exception cref="CretoConfigurationException">The file is not valid JSON.</exception>
     public static CretoConfiguration Load(FileInfo file) =>
-        SectionLayer.Over(CretoConfiguration.Reference, "creto", SectionOf(file));
+        SectionLayer.Over(CretoConfiguration.Reference, "creto", new SectionSource(SectionOf(file)).Read());
 
     /// <summary>Returns the file's <c>Creto</c> section, which may not exist.</summary>
     /// <exception cref="CretoConfigurationException">The file is not valid JSON.</exception>

@@ -300,7 +300,8 @@ public sealed class CretoConfiguration
 
     private HoconResolver Resolver() => new(Whole(), _environment);
 
-    private ObjectExpression Whole()
+    /// <summary>Merges the layers, without resolving their substitutions.</summary>
+    internal ObjectExpression Whole()
     {
         var whole = new ObjectExpression(ConfigurationOrigin.Unknown);
         foreach (var layer in _layers)

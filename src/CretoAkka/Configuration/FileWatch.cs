@@ -74,18 +74,15 @@ internal sealed class FileWatch : IDisposable
             _log.Error("The changed settings are refused, and the settings in force stay: {Problems}", problems);
     }
 
-    /// <summary>
-    /// Logs once that a source of settings is empty. This is not an error: the source may be half written.
-    /// </summary>
-    /// <param name="reason">The text for the log, which names the source.</param>
-    public void AwaitContent(string reason)
+    /// <inheritdoc/>
+    public void Dispose() => _timer.Dispose();
+
+    // This is not an error: the file may be half written.
+    private void AwaitContent(string reason)
     {
         if (IsNewRefusal(reason))
             _log.Warning("The settings in force stay: {Reason}", reason);
     }
-
-    /// <inheritdoc/>
-    public void Dispose() => _timer.Dispose();
 
     private bool IsNewRefusal(string refusal) => Interlocked.Exchange(ref _refused, refusal) != refusal;
 

@@ -128,18 +128,20 @@ public sealed class FollowTests : IDisposable
     }
 
     [Fact]
-    public async Task A_deleted_appsettings_file_does_not_restore_the_defaults()
+    public async Task A_deleted_appsettings_file_keeps_its_settings_and_other_files_still_take_effect()
     {
+        var conf = Write("node.conf", "creto.circuit-breaker.timeout = 10s");
         var file = Write("appsettings.json", """{ "Creto": { "CircuitBreaker": { "FailureThreshold": 3 } } }""");
         using var json = (ConfigurationRoot)new ConfigurationBuilder().AddJsonFile(file, optional: true).Build();
-        await using var node = await StartAsync(akka => akka.WithCircuitBreakers(json.GetSection("Creto")));
+        await using var node = await StartAsync(
+            akka => akka.AddCretoHoconFile(conf).WithCircuitBreakers(json.GetSection("Creto")));
 
         File.Delete(file);
         json.Reload();
+        Assert.Matches("appsettings.json.* has become empty, damaged or missing", await NextAsync());
+        Write("node.conf", "creto.circuit-breaker.timeout = 20s");
 
-        Assert.EndsWith(
-            "Section Creto has lost all its values: its file may be damaged or missing", await NextAsync(),
-            StringComparison.Ordinal);
+        Assert.Equal("Settings changed: creto.circuit-breaker.timeout 10s -> 20s", await NextAsync());
         Assert.Equal(3, node.Circuits.Settings.Default.Circuit.FailureThreshold);
     }
 

@@ -91,6 +91,51 @@ public sealed class SectionTests
         Assert.Equal(TimeSpan.FromSeconds(9), over.ToSettings("Bulk_1").Peers["Node.Two"].Circuit.OpenTimeout);
     }
 
+    [Theory]
+    [InlineData("127.0.0.1:5002")]
+    [InlineData("[fe80::1]:5002")]
+    [InlineData("shop@host:2551")]
+    public void A_name_may_end_in_a_port(string name)
+    {
+        var settings = Read(
+            ("Node", name), ($"CircuitBreaker:Peers:{name}1:FailureThreshold", "2"), ($"Quorum:Members:{name}", "3"));
+
+        Assert.Equal((2, 3), (settings.Peers[$"{name}1"].Circuit.FailureThreshold, settings.Quorum.Members[name]));
+    }
+
+    [Theory]
+    [InlineData("", "Creto:CircuitBreaker:Peers:store:FailureThreshold")]
+    [InlineData("creto.circuit-breaker.peers.store.failure-threshold = 2", "Other")]
+    public void A_variable_in_capitals_tunes_the_peer_that_a_file_names(string hocon, string keyInJson)
+    {
+        var root = new ConfigurationBuilder()
+            .AddInMemoryCollection([new(keyInJson, "2")])
+            .AddInMemoryCollection([new("CRETO:CIRCUITBREAKER:PEERS:STORE:TIMEOUT", "7s")]).Build();
+
+        var (name, peer) = Assert.Single(SectionLayer.Over(
+            CretoConfiguration.Reference.WithText(hocon, "test"), "creto",
+            new SectionSource(root.GetSection("Creto")).Read()).ToSettings().Peers);
+
+        Assert.Equal(("store", 2, 7), (name.Value, peer.Circuit.FailureThreshold, peer.Circuit.OpenTimeout.Seconds));
+    }
+
+    [Fact]
+    public void A_later_provider_wins_in_any_spelling_and_can_replace_one_item_of_a_list()
+    {
+        var root = new ConfigurationBuilder()
+            .AddInMemoryCollection([
+                new("circuit_breaker:timeout", "1s"),
+                new("Dashboard:Nodes:0", "http://a:1"), new("Dashboard:Nodes:1", "http://b:2")])
+            .AddInMemoryCollection([new("CircuitBreaker:Timeout", "7s"), new("DASHBOARD:NODES:0", "http://c:3")])
+            .Build();
+
+        var settings = SectionLayer.Over(CretoConfiguration.Reference, "creto", new SectionSource(root).Read())
+            .ToSettings();
+
+        Assert.Equal(7, settings.Default.Circuit.OpenTimeout.Seconds);
+        Assert.Equal(["http://c:3", "http://b:2"], settings.Dashboard.Nodes.AsEnumerable());
+    }
+
     [Fact]
     public void An_absent_section_hides_nothing() =>
         Assert.Equal(CretoSettings.Reference, Read());
@@ -101,6 +146,7 @@ public sealed class SectionTests
     {
         var configuration = new ConfigurationBuilder()
             .AddInMemoryCollection(values.Select(v => KeyValuePair.Create("Creto:" + v.Key, (string?)v.Value))).Build();
-        return SectionLayer.Over(CretoConfiguration.Reference, "creto", configuration.GetSection("Creto"));
+        var source = new SectionSource(configuration.GetSection("Creto"));
+        return SectionLayer.Over(CretoConfiguration.Reference, "creto", source.Read());
     }
 }
