@@ -12,7 +12,7 @@ internal sealed class OutageDates(TimeProvider time)
 {
     /// <summary>
     /// A circuit is flapping if it has more outages than this within <see cref="FlappingWindow"/>. The CircuitFlapping
-    /// alert uses the same rule.
+    /// alert uses the same numbers.
     /// </summary>
     private const int FlappingAbove = 3;
 
@@ -30,7 +30,8 @@ internal sealed class OutageDates(TimeProvider time)
         if (stats.Outage is not { } outage)
             return null;
         var since = time.GetUtcNow() - outage.Length;
-        var dated = new DatedOutage(outage.Number, since, outage.FailedProbes, [since])
+        var isFailure = outage.Cause is not (TransitionCause.ForcedOpen or TransitionCause.Evidence);
+        var dated = new DatedOutage(outage.Number, since, outage.FailedProbes, isFailure ? [since] : [])
         {
             IsSuspected = stats.IsSuspected,
         };
@@ -84,7 +85,7 @@ internal sealed class OutageDates(TimeProvider time)
             };
         return next.Since < last.Since
             ? last
-            : next with { Begins = [.. last.Begins.TakeLast(FlappingAbove), next.Since] };
+            : next with { Begins = next.Begins is [] ? [] : [.. last.Begins.TakeLast(FlappingAbove), next.Since] };
     }
 
     private static bool IsSame(DatedOutage one, DatedOutage other) =>
@@ -95,7 +96,10 @@ internal sealed class OutageDates(TimeProvider time)
 /// <param name="Number">The sequence number of this outage among the outages of its circuit.</param>
 /// <param name="Since">When the outage began.</param>
 /// <param name="FailedProbes">How many probes have failed during the outage.</param>
-/// <param name="Begins">The start times of the peer's latest outages, oldest first and including this outage.</param>
+/// <param name="Begins">
+/// The start times of the peer's latest outages, oldest first and including this outage. A force or a quarantine is no
+/// flapping, so it empties the list.
+/// </param>
 internal sealed record DatedOutage(long Number, DateTimeOffset Since, long FailedProbes, DateTimeOffset[] Begins)
 {
     /// <summary>Whether the timeline has recorded the end of the outage.</summary>

@@ -50,11 +50,11 @@ internal sealed class Timeline(TimeProvider time)
     {
         if (message is QuorumProtocol.EvidenceReported evidence)
             _evidence[evidence.Peer] = evidence.Kind;
-        if (Entries.Of(message) is { } entry)
-            Add(OutageOf(message) is not { } outage ? entry : entry with
-            {
-                Since = outage.Since, FailedProbes = outage.FailedProbes,
-            });
+        if (Entries.Of(message) is not { } entry)
+            return;
+        if (OutageOf(message) is { } outage)
+            entry = entry with { Since = outage.Since, FailedProbes = outage.FailedProbes };
+        Add(entry, (message as QuorumNotice)?.Age ?? TimeSpan.Zero);
     }
 
     /// <summary>
@@ -77,15 +77,15 @@ internal sealed class Timeline(TimeProvider time)
         }
     }
 
-    /// <summary>Adds an entry, and sets its number and time.</summary>
-    public void Add(EntryJson entry)
+    /// <summary>Adds an entry for something that happened now or some time ago, and sets its number and time.</summary>
+    public void Add(EntryJson entry, TimeSpan age = default)
     {
         lock (_lock)
         {
             if (IsRefusedAgain(entry))
                 return;
             MakeRoom(entry);
-            _entries.Add(entry with { Number = _last + 1, Time = Now });
+            _entries.Add(entry with { Number = _last + 1, Time = Now - age });
             Interlocked.Increment(ref _last);
         }
         OnAdded?.Invoke();

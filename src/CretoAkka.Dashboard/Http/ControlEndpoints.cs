@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
@@ -13,8 +14,8 @@ namespace CretoAkka.Dashboard.Http;
 
 /// <summary>
 /// <c>POST /api/circuits/{id}/{act}</c> runs force-open, force-close, reset or release on a circuit.
-/// <c>POST /api/circuit-panel/{target}/{act}</c> runs a command of the application. Both work only where control is
-/// allowed.
+/// <c>POST /api/circuit-panel/{target}/{act}</c> runs a command of the application. <c>POST
+/// /api/circuit-access</c> only checks the token. All work only where control is allowed.
 /// </summary>
 internal sealed class ControlEndpoints
 {
@@ -28,6 +29,13 @@ internal sealed class ControlEndpoints
         var endpoints = new ControlEndpoints(views);
         routes.MapPost("/api/circuits/{id}/{act}", endpoints.ActAsync);
         routes.MapPost("/api/circuit-panel/{id}/{act}", endpoints.PressAsync);
+        routes.MapPost("/api/circuit-access", endpoints.CheckAsync);
+    }
+
+    private async Task CheckAsync(HttpContext context)
+    {
+        if (await AuthorizeAsync(context) is { } source)
+            await ReplyAsync(context, new(StatusCodes.Status200OK, "", new(source.Node, "access", "Done", "Done.")));
     }
 
     private async Task ActAsync(HttpContext context)
@@ -36,7 +44,7 @@ internal sealed class ControlEndpoints
             return;
         var (id, act) = PathSegments.OfLastTwo(context);
         if (await ActBody.ReadAsync(context) is { } body)
-            await ReplyAsync(context, new ControlCommands(source).Do(id, act, body, From(context)));
+            await ReplyAsync(context, CommandsOf(context, source).Do(id, act, body));
     }
 
     private async Task PressAsync(HttpContext context)
@@ -44,8 +52,7 @@ internal sealed class ControlEndpoints
         if (await AuthorizeAsync(context) is not { } source)
             return;
         var (target, name) = PathSegments.OfLastTwo(context);
-        var outcome = await new ControlCommands(source).PressAsync(target, name, From(context), context.RequestAborted);
-        await ReplyAsync(context, outcome);
+        await ReplyAsync(context, await CommandsOf(context, source).PressAsync(target, name, context.RequestAborted));
     }
 
     // Returns the circuits that the request may change. If the request is refused, responds with the reason and returns
@@ -76,7 +83,13 @@ internal sealed class ControlEndpoints
             context.Response.Body, reply, DashboardJson.Default.ActReplyJson, context.RequestAborted);
     }
 
-    private static string From(HttpContext context) => context.Connection.RemoteIpAddress?.ToString() ?? "unknown";
+    // A deadline that cannot be read counts as passed.
+    private static ControlCommands CommandsOf(HttpContext context, CircuitSource source) => new(
+        source,
+        context.Connection.RemoteIpAddress?.ToString() ?? "unknown",
+        context.Request.Headers["Creto-Deadline"] is not [var text, ..] ? DateTimeOffset.MaxValue
+        : DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var deadline) ? deadline
+        : DateTimeOffset.MinValue);
 }
 
 /// <summary>Reads the options in the body of a command.</summary>

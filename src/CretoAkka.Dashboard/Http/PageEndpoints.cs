@@ -67,7 +67,9 @@ internal sealed class PageEndpoints
     private static Task WriteFileAsync(HttpContext context, PageFile file)
     {
         context.Response.Headers.XContentTypeOptions = "nosniff";
-        context.Response.Headers.CacheControl = "no-cache";
+        // The runbook must open while this node is dead. The page fetches it again whenever the page is loaded.
+        context.Response.Headers.CacheControl =
+            file.Name.StartsWith("runbook.", StringComparison.Ordinal) ? "private, max-age=31536000" : "no-cache";
         context.Response.Headers.ETag = file.Tag;
         if (context.Request.Headers.IfNoneMatch.Contains(file.Tag))
         {

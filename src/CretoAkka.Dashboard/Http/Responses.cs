@@ -7,6 +7,9 @@ namespace CretoAkka.Dashboard.Http;
 /// <summary>Helpers for the headers and bodies of all HTTP responses.</summary>
 internal static class Responses
 {
+    private const string Localhost = "//localhost:";
+    private const string Loopback = "//127.0.0.1:";
+
     /// <summary>Responds with a status and a sentence.</summary>
     public static Task WriteTextAsync(HttpContext context, int status, string sentence)
     {
@@ -27,7 +30,8 @@ internal static class Responses
     public static void SetCorsHeaders(HttpContext context, DashboardSettings settings)
     {
         context.Response.Headers.Append("Vary", "Origin");
-        if (context.Request.Headers.Origin is [{ } origin] && settings.Nodes.Contains(origin, StringComparer.Ordinal))
+        if (context.Request.Headers.Origin is [{ } origin] && settings.Nodes.Any(
+                node => node == origin || node == origin.Replace(Localhost, Loopback, StringComparison.Ordinal)))
             context.Response.Headers.AccessControlAllowOrigin = origin;
     }
 }

@@ -40,7 +40,7 @@ internal sealed record EntryJson
     /// <summary>The sequence number of the entry in its timeline, starting at 1.</summary>
     public long Number { get; init; }
 
-    /// <summary>When the entry was added, by the wall clock of the node.</summary>
+    /// <summary>When the event happened, by the wall clock of the node.</summary>
     public DateTimeOffset Time { get; init; }
 
     /// <summary>The kind, one of <see cref="EntryKind"/>.</summary>

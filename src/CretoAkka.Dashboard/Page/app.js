@@ -13,6 +13,7 @@ import { isOfIsolation } from "./outages.js";
 import { Troubles } from "./trouble.js";
 import { LatencyChart } from "./chart.js";
 import { Control } from "./control.js";
+import { prefetchRunbook } from "./help.js";
 import { renderPanel } from "./panel.js";
 
 const TICK = 100;
@@ -23,24 +24,24 @@ const asked = new URLSearchParams(location.search).get("instance");
 const query = asked === null ? "" : `?instance=${encodeURIComponent(asked)}`;
 const api = document.querySelector('meta[name="creto-api"]').content;
 const root = new URL(api, location.href).href.replace(/\/$/, "");
-const control = new Control(root, query);
+// The demo lists its nodes as 127.0.0.1, and they answer a page on localhost too.
+const here = (nodes) =>
+  (nodes.includes(location.origin) ? location.origin : location.origin.replace("//localhost:", "//127.0.0.1:"));
+const own = new NodeStream(root, query, true, changed);
+const control = new Control(own, render);
 const quorum = new QuorumLine(byId("quorum"));
-const troubles = new Troubles(byId("trouble"), byId("troubles"));
+const troubles = new Troubles(byId("trouble"), byId("troubles"), byId("troubles-more"));
 const matrix = new Matrix(byId("matrix"), choose);
-const cards = new Cards(byId("cards"), (stream, peer) => control.buttonsFor(stream === own, peer),
-  byId("peers-all"));
+const cards = new Cards(byId("cards"), control, byId("peers-all"));
 const timeline = new Timeline(byId("timeline"), "No circuit has changed yet.", everything);
 const acts = new Timeline(byId("acts"), "No commands yet.", byOperators);
 const chart = new LatencyChart();
 const instances = new Instances(byId("instances"));
 
-let streams = [];
-let chosen = null;
+let streams = [own];
+let chosen = own;
 let isNews = true;
 let happened = 0;
-const own = new NodeStream(root, query, true, changed);
-streams = [own];
-chosen = own;
 
 function choose(stream) {
   chosen = stream;
@@ -49,25 +50,22 @@ function choose(stream) {
 
 function changed(stream, kind, data) {
   nameApart();
+  isNews = true;
   // What another node says is drawn at the next tick: it must not have the page draw as often as it likes.
-  if (data === null || stream !== own) {
-    isNews = true;
-    return;
-  }
+  if (data === null || stream !== own) return;
   if (kind === "hello") follow(data.nodes);
-  if (kind === "entries" || kind === "hello") isNews = true;
   // What comes before the first state has happened before this page was opened.
   if (kind === "entries" && data.length && own.state) announce(data.filter((e) => !isOfIsolation(e)));
-  if (kind === "hello") control.render(own);
+  if (kind === "hello") control.check();
   render();
 }
 
 // Streams stay once they are: a node that left the list has stopped, and says so by being stale.
 function follow(nodes) {
   const known = new Set(streams.map((s) => s.base));
-  const others = nodes.filter((node) => node !== location.origin && !known.has(node));
+  const others = nodes.filter((node) => node !== here(nodes) && !known.has(node));
   const added = others.map((node) => new NodeStream(node, query, false, changed));
-  const place = (s) => (s === own ? nodes.indexOf(location.origin) : nodes.indexOf(s.base));
+  const place = (s) => (s === own ? nodes.indexOf(here(nodes)) : nodes.indexOf(s.base));
   streams = [...streams, ...added].sort((a, b) => place(a) - place(b));
 }
 
@@ -87,18 +85,11 @@ function announce(entries) {
   setText(byId("news"), (more ? `${plural(more, "entry", "entries")} before. ` : "") + told.join(" "));
 }
 
-control.onchange = () => {
-  cards.key = null;
-  render();
-};
-
 function render() {
   troubles.render(streams, own);
   quorum.render(own, troubles.count > 0);
   matrix.render(streams, chosen, own);
   instances.render(own.state);
-  if (control.isReady !== render.wasReady) cards.key = null;
-  render.wasReady = control.isReady;
   cards.render(chosen, own.state?.runbook);
   if (isNews) {
     happened = timeline.render(streams);
@@ -119,6 +110,12 @@ function renderWords() {
   setText(byId("peers-note"), `as ${chosen.name} sees them${flow}${whose}`);
   setText(byId("timeline-note"), `newest first, of ${plural(streams.length, "node", "nodes")}`
     + (happened ? `, ${plural(happened, "entry", "entries")}` : ""));
+  const nodes = own.hello?.nodes ?? [];
+  const isUnlisted = !nodes.includes(here(nodes)) && streams.some((s) => s !== own && s.flow === "none");
+  setText(byId("matrix-origin"), isUnlisted
+    ? `Other nodes answer only the pages in creto.dashboard.nodes, and ${location.origin} is not among them. `
+      + `Open this page at one of those addresses, such as ${nodes[0]}.`
+    : "");
   renderNodes();
 }
 
@@ -145,6 +142,7 @@ function renderNodes() {
 }
 
 render();
+prefetchRunbook();
 
 // So many cells and cards are not counted down ten times a second.
 let ticks = 0;

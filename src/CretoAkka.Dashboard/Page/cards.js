@@ -1,10 +1,11 @@
 // One card a peer: everything its circuit, its latencies and its queue say.
 
-import { el, setClass, setHidden, setText } from "./dom.js";
-import { bytes, byName, count, countdown, plural, time } from "./format.js";
+import { el, List, setClass, setHidden, setText } from "./dom.js";
+import { bytes, count, countdown, plural, time } from "./format.js";
 import { isTroubled, positionOf, silence, whyOf, worst } from "./circuit.js";
 import { figuresOf } from "./figures.js";
-import { sinceOf, whatToDo } from "./trouble.js";
+import { Help } from "./help.js";
+import { sinceOf } from "./trouble.js";
 
 const modeWords = new Map([
   ["Automatic", "automatic"], ["ObserveOnly", "observe-only"], ["Off", "mode off"], ["ForcedClosed", "forced closed"],
@@ -20,13 +21,14 @@ const STILL = 5000;
 const FEW = 10;
 
 export class Cards {
-  constructor(root, buttons, details) {
+  constructor(root, control, details) {
     this.root = root;
     this.details = details;
     details.addEventListener("click", () =>
       details.setAttribute("aria-pressed", details.getAttribute("aria-pressed") !== "true"));
-    this.buttons = buttons;
-    this.cards = new Map();
+    this.control = control;
+    this.empty = el("p", { class: "empty" });
+    this.cards = new List(root, (circuit) => new Card(circuit.peer), this.empty);
     this.touchedAt = -STILL;
     for (const kind of ["pointermove", "pointerdown", "focusin", "keydown"])
       root.addEventListener(kind, () => (this.touchedAt = performance.now()));
@@ -34,44 +36,30 @@ export class Cards {
 
   // runbook: that of the page's own node; another may name any address.
   render(stream, runbook) {
-    const circuits = [...(stream?.state?.circuits ?? [])].sort(worst);
-    const peers = circuits.map((c) => c.peer);
-    const key = JSON.stringify([stream?.base, stream?.state?.running, [...peers].sort(byName)]);
-    if (key !== this.key) this.build(stream, circuits);
-    else if (performance.now() - this.touchedAt > STILL) this.arrange(peers);
-    this.key = key;
-    const isMany = peers.length > FEW;
+    const circuits = (stream.state?.circuits ?? []).toSorted(worst);
+    if (performance.now() - this.touchedAt < STILL) {
+      const places = new Map([...this.cards.views.keys()].map((peer, place) => [peer, place]));
+      circuits.sort((a, b) => (places.get(a.peer) ?? places.size) - (places.get(b.peer) ?? places.size));
+    }
+    const control = stream.isOwn && this.control.isReady ? this.control : null;
+    this.cards.show(circuits, (c) => c.peer, (card, circuit) => card.fill(circuit, stream, runbook, control));
+    setText(this.empty, circuits.length > 0 ? "" : whyEmpty(stream.state));
+    setHidden(this.empty, circuits.length > 0);
+    const isMany = circuits.length > FEW;
     setHidden(this.details, !isMany);
     setClass(this.root, isMany && this.details.getAttribute("aria-pressed") !== "true" ? "cards brief" : "cards");
-    for (const circuit of circuits) this.cards.get(circuit.peer).fill(circuit, stream, runbook);
-  }
-
-  // The worst first. Only cards that must move do, and the focus stays where it is.
-  arrange(peers) {
-    const focused = document.activeElement;
-    let place = this.root.firstElementChild;
-    for (const peer of peers) {
-      const card = this.cards.get(peer).root;
-      if (card === place) place = place.nextElementSibling;
-      else this.root.insertBefore(card, place);
-    }
-    if (this.root.contains(focused) && focused !== document.activeElement) focused.focus({ preventScroll: true });
-  }
-
-  build(stream, circuits) {
-    this.cards = new Map(circuits.map((c) => [c.peer, new Card(c.peer, this.buttons(stream, c.peer))]));
-    this.root.replaceChildren(...[...this.cards.values()].map((card) => card.root));
-    if (circuits.length === 0) {
-      const why = stream?.state?.running === false
-        ? `${stream.state.node} is down, so the state of its peers is unknown.`
-        : "No peers yet. A peer appears here when it is added or first used.";
-      this.root.replaceChildren(el("p", { class: "empty" }, stream?.state ? why : "Connecting to the node."));
-    }
   }
 }
 
+function whyEmpty(state) {
+  if (!state) return "Connecting to the node.";
+  return state.running
+    ? "No peers yet. A peer appears here when it is added or first used."
+    : `${state.node} is down, so the state of its peers is unknown.`;
+}
+
 class Card {
-  constructor(peer, buttons) {
+  constructor(peer) {
     this.fields = {};
     this.state = el("span", { class: "pill" });
     this.mode = el("span", { class: "tag" });
@@ -80,9 +68,10 @@ class Card {
     this.before = el("span");
     this.what = el("span");
     this.fillBar = el("span", { class: "fill" });
-    this.trouble = el("p", { class: "since" });
+    this.why = el("span");
+    this.help = new Help();
+    this.trouble = el("p", { class: "since" }, this.why, this.help.root);
     this.address = el("p", { class: "note address" });
-    this.buttons = buttons;
     this.root = el("article", { class: "panel card", "aria-label": peer },
       el("header", {}, el("h3", {}, peer), this.mode, this.state),
       this.trouble,
@@ -92,8 +81,7 @@ class Card {
       this.flags,
       (this.figures = el("dl", { class: "figures" })),
       (this.queues = this.queue()),
-      el("p", { class: "note foot" }, (this.foot = el("span"))),
-      buttons?.root);
+      el("p", { class: "note foot" }, (this.foot = el("span"))));
   }
 
   queue() {
@@ -106,7 +94,8 @@ class Card {
         columns.map((c) => (this.fields[name + c] = el("td")))))));
   }
 
-  fill(circuit, stream, runbook) {
+  // control: null if the card has no buttons.
+  fill(circuit, stream, runbook, control) {
     const position = positionOf(circuit);
     setText(this.state, position.word);
     setClass(this.state, `pill tone-${position.tone}`);
@@ -122,6 +111,8 @@ class Card {
     for (const name of classes) this.fillQueue(name, circuit[name]);
     setText(this.foot, footOf(circuit));
     setHidden(this.foot.parentNode, this.foot.textContent === "");
+    if (!control) this.buttons?.root.remove();
+    else if (!this.buttons?.root.parentNode) this.root.append((this.buttons = control.buttonsFor(circuit.peer)).root);
     this.buttons?.fill(circuit);
   }
 
@@ -149,13 +140,9 @@ class Card {
 
   fillTrouble(circuit, now, runbook) {
     const what = circuit.trouble ? [whyOf(circuit.trouble), sinceOf(circuit.trouble, now)].filter(Boolean) : [];
-    const key = JSON.stringify([what, circuit.trouble?.alert, runbook]);
-    if (key !== this.told) {
-      const help = whatToDo(runbook, circuit.trouble?.alert);
-      this.trouble.replaceChildren(...[what.length > 0 && el("span", {}, what.join(", ")), help].filter(Boolean));
-      setHidden(this.trouble, !this.trouble.hasChildNodes());
-    }
-    this.told = key;
+    setText(this.why, what.join(", "));
+    this.help.fill(runbook, circuit.trouble?.alert);
+    setHidden(this.trouble, !circuit.trouble);
     setText(this.address, circuit.address ?? "");
     setHidden(this.address, !circuit.address);
   }

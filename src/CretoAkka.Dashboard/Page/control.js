@@ -3,111 +3,153 @@
 import { byId, el, setHidden, setText } from "./dom.js";
 
 const TOKEN = "creto-token";
-const SHOWN_FOR = 6000;
+const SHOWN_FOR = 8000;
+const OFFERED_FOR = 15000;
+// A node refuses a command that it reads later than this, so one that has had no answer cannot run afterwards.
+const DEADLINE = 5000;
+const PATIENCE = 8000;
+const PATIENCE_FOR_PANEL = 60000;
+const SLOW = 1000;
+const NO_ANSWER = "The node did not answer. The command will not run later; the page will show whether it has run.";
 
 export class Control {
-  constructor(base, query) {
-    this.base = base;
-    this.query = query;
-    this.token = takeToken();
-    this.allowed = false;
-  }
-
-  // The node says whether anybody may; the token says who.
-  render(stream) {
-    const allowed = stream?.hello?.control === true;
-    if (allowed === this.allowed) return;
-    this.allowed = allowed;
-    this.drawAccess();
-  }
-
-  drawAccess() {
-    const root = byId("access");
-    root.replaceChildren();
-    if (!this.allowed) return;
-    if (this.token) {
-      root.append(el("span", { class: "note" }, "commands allowed"), el("button", {
-        type: "button", class: "quiet-button", onclick: () => this.keep(""),
-      }, "Forget token"));
-      return;
-    }
-    const input = el("input", {
-      type: "password", autocomplete: "off", "aria-label": "Token for commands", placeholder: "token for commands",
-    });
-    root.append(el("form", {
-      onsubmit: (e) => {
-        e.preventDefault();
-        this.keep(input.value.trim());
-      },
-    }, input, el("button", { type: "submit" }, "Use")));
-  }
-
-  keep(token) {
-    this.token = token;
-    sessionStorage.setItem(TOKEN, token);
-    this.drawAccess();
-    this.onchange?.();
+  constructor(stream, changed) {
+    this.stream = stream;
+    this.changed = changed;
+    this.token = sessionStorage.getItem(TOKEN) ?? "";
+    this.isAccepted = false;
+    this.takeTokenOfLink();
+    addEventListener("hashchange", () => this.takeTokenOfLink());
   }
 
   get isReady() {
-    return this.allowed && this.token !== "";
+    return this.stream.hello?.control === true && this.isAccepted;
   }
 
-  async post(path, body) {
+  // A link may carry the token behind #, which no browser sends anywhere.
+  takeTokenOfLink() {
+    const given = /^#token=(.+)/.exec(location.hash)?.[1];
+    if (!given) return;
+    history.replaceState(null, "", location.pathname + location.search);
+    this.use(new URLSearchParams(`token=${given.replaceAll("+", "%2B").replaceAll("&", "%26")}`).get("token"));
+  }
+
+  use(token) {
+    this.token = token;
+    this.isAccepted = false;
+    sessionStorage.setItem(TOKEN, token);
+    this.check();
+  }
+
+  // Asks the node whether it takes the token. Each hello repeats that, because the node may have another token now.
+  async check() {
+    const { token, stream: { hello } } = this;
+    if (!hello) return;
+    this.draw();
+    if (!hello.control || !token) return;
+    const reply = await this.post("/api/circuit-access");
+    if (this.token === token && reply.reply === "Done") this.isAccepted = true;
+    else if (!this.isAccepted) say(reply.isLost ? "The node has not checked the token yet." : reply.message);
+    this.draw();
+  }
+
+  draw() {
+    const shown = !this.stream.hello.control ? "off" : this.isAccepted ? "allowed" : "asks";
+    if (shown === this.shown) return;
+    this.shown = shown;
+    const note = (text) => el("span", { class: "note" }, text);
+    const input = el("input", { type: "password", autocomplete: "off", "aria-label": "Token for commands" });
+    const onsubmit = (e) => {
+      e.preventDefault();
+      this.use(input.value.trim());
+    };
+    byId("access").replaceChildren(...{
+      off: [note("Commands are off: see creto.dashboard.allow-control.")],
+      asks: [note("Commands need a token."), el("form", { onsubmit }, input, el("button", { type: "submit" }, "Use"))],
+      allowed: [note("Commands are allowed."),
+        el("button", { type: "button", class: "quiet-button", onclick: () => this.use("") }, "Forget token")],
+    }[shown]);
+    this.changed();
+  }
+
+  async post(path, { body, deadline, patience = PATIENCE } = {}) {
+    const { token, stream } = this;
     try {
-      const answer = await fetch(`${this.base}${path}${this.query}`, {
+      const answer = await fetch(`${stream.base}${path}${stream.query}`, {
         method: "POST",
-        headers: { Authorization: `Bearer ${this.token}`, "Content-Type": "application/json" },
-        body: body ? JSON.stringify(body) : undefined,
+        headers: {
+          Authorization: `Bearer ${token.replace(/[^!-~]/g, "?")}`,
+          "Content-Type": "application/json",
+          ...(deadline && { "Creto-Deadline": deadline }),
+        },
+        body: body && JSON.stringify(body),
+        signal: AbortSignal.timeout(patience),
       });
-      const text = await answer.text();
-      if (answer.status === 401) this.keep("");
-      return answer.headers.get("Content-Type")?.startsWith("application/json")
-        ? JSON.parse(text) : { reply: "Failed", message: text.trim() };
+      const [text, type] = [await answer.text(), answer.headers.get("Content-Type") ?? ""];
+      if (answer.status === 401 && this.token === token) this.use("");
+      if (type.startsWith("application/json")) return JSON.parse(text);
+      if (type.startsWith("text/plain")) return { reply: "Failed", message: text.trim() };
+      if (answer.status < 500) return { reply: "Failed", message: `The answer was ${answer.status}.` };
     } catch {
-      return { reply: "Failed", message: "The node did not answer." };
+      // This is the same as an error of a proxy.
     }
+    return { reply: "Failed", message: NO_ANSWER, isLost: true };
   }
 
-  async act(peer, act, body) {
-    const path = `/api/circuits/${encodeURIComponent(peer)}/${act}`;
-    const reply = await this.post(path, body);
-    say(`${peer}: ${act}. ${reply.message}`);
+  async command(title, path, options) {
+    const { stream } = this;
+    const deadline = new Date(Date.parse(stream.state.time) + stream.silence * 1000 + DEADLINE).toISOString();
+    say(`${title} Waiting for ${stream.name}.`, { stays: true });
+    // A browser has six connections to a node, and each tab takes one. Closing this stream lets the command pass.
+    const slow = setTimeout(() => stream.open(), SLOW);
+    const [reply, late] = [this.post(path, { ...options, deadline }), pause(PATIENCE)];
+    const { isLost } = await reply;
+    clearTimeout(slow);
+    if (isLost) await late; // A proxy may have given up while the node can still read the command in time.
     return reply;
   }
 
-  async press(act) {
-    const path = `/api/circuit-panel/${encodeURIComponent(act.target)}/${encodeURIComponent(act.name)}`;
-    say((await this.post(path)).message);
+  async act(peer, act, body) {
+    const title = `${peer}: ${act}.`;
+    const reply = await this.command(title, `/api/circuits/${encodeURIComponent(peer)}/${act}`, { body });
+    const advice = reply.reply === "BudgetSpent" ? ' To override that, press "Force open anyway".' : "";
+    say(`${title} ${reply.message}${advice}`, { stays: reply.isLost });
+    return reply;
   }
 
-  // Buttons of a card; null where it is another node's, or nobody may do anything.
-  buttonsFor(isOwn, peer) {
-    return isOwn && this.isReady ? new Buttons(this, peer) : null;
+  async press({ target, name }) {
+    const path = `/api/circuit-panel/${encodeURIComponent(target)}/${encodeURIComponent(name)}`;
+    const reply = await this.command(`${target}: ${name}.`, path, { patience: PATIENCE_FOR_PANEL });
+    say(reply.message, { stays: reply.isLost });
+  }
+
+  buttonsFor(peer) {
+    return new Buttons(this, peer);
   }
 }
+
+const pause = (length) => new Promise((resolve) => setTimeout(resolve, length));
 
 class Buttons {
   constructor(control, peer) {
     this.length = el("select", { "aria-label": "How long the circuit stays forced" },
       [["", "until reset"], ["60", "for 1 min"], ["600", "for 10 min"]].map(([v, t]) => el("option", { value: v }, t)));
     const seconds = () => (this.length.value ? { seconds: Number(this.length.value) } : undefined);
-    const button = (text, run) => el("button", { type: "button", onclick: run }, text);
-    this.release = button("Release", () => control.act(peer, "release"));
-    this.reset = button("Reset", () => control.act(peer, "reset"));
-    this.insist = button("Force open anyway", async () => {
-      setHidden(this.insist, true);
-      await control.act(peer, "force-open", { ...seconds(), overrideBudget: true });
-    });
+    const button = (text, act, body = () => undefined) => el("button", {
+      type: "button",
+      onclick: async () => {
+        this.offeredUntil = 0;
+        const { reply } = await control.act(peer, act, body());
+        if (reply === "BudgetSpent") this.offeredUntil = performance.now() + OFFERED_FOR;
+      },
+    }, text);
+    this.offeredUntil = 0;
+    this.release = button("Release", "release");
+    this.reset = button("Reset", "reset");
+    this.insist = button("Force open anyway", "force-open", () => ({ ...seconds(), overrideBudget: true }));
     this.insist.className = "danger";
-    this.insist.hidden = true;
     this.forces = [
-      button("Force open", async () => {
-        const reply = await control.act(peer, "force-open", seconds());
-        setHidden(this.insist, reply.reply !== "BudgetSpent");
-      }),
-      button("Force close", () => control.act(peer, "force-close", seconds())),
-      this.length,
+      button("Force open", "force-open", seconds), button("Force close", "force-close", seconds), this.length,
     ];
     this.root = el("div", { class: "buttons", role: "group", "aria-label": `Commands for ${peer}` },
       this.forces, this.reset, this.release, this.insist);
@@ -119,25 +161,16 @@ class Buttons {
     for (const node of this.forces) setHidden(node, isHeld);
     setHidden(this.reset, isHeld);
     setHidden(this.release, !isHeld && !circuit.evidence);
+    setHidden(this.insist, circuit.state !== "Closed" || performance.now() >= this.offeredUntil);
   }
-}
-
-// A link may carry the token behind #, which no browser sends anywhere.
-function takeToken() {
-  const given = new URLSearchParams(location.hash.slice(1)).get("token");
-  if (given) {
-    sessionStorage.setItem(TOKEN, given);
-    history.replaceState(null, "", location.pathname + location.search);
-  }
-  return sessionStorage.getItem(TOKEN) ?? "";
 }
 
 let timer = 0;
 
-export function say(text) {
+function say(text, { stays } = {}) {
   const node = byId("said");
   setText(node, text);
   node.classList.add("shown");
   clearTimeout(timer);
-  timer = setTimeout(() => node.classList.remove("shown"), SHOWN_FOR);
+  timer = setTimeout(() => node.classList.remove("shown"), stays ? PATIENCE_FOR_PANEL : SHOWN_FOR);
 }

@@ -35,4 +35,44 @@ export function setHidden(node, hidden) {
   if (node.hidden !== hidden) node.hidden = hidden;
 }
 
+// Null removes the attribute.
+export function setAttribute(node, name, value) {
+  if (value === null) node.removeAttribute(name);
+  else if (node.getAttribute(name) !== String(value)) node.setAttribute(name, value);
+}
+
+// The children of an element, one view for each item. An item keeps its view, so a click or a selection survives.
+export class List {
+  // create: makes the view of an item, which has its element as "root". leading: elements before those of the items.
+  constructor(root, create, ...leading) {
+    this.root = root;
+    this.create = create;
+    this.leading = leading;
+    this.views = new Map();
+  }
+
+  show(items, keyOf, fill) {
+    const before = this.views;
+    this.views = new Map();
+    for (const item of items) {
+      const view = before.get(keyOf(item)) ?? this.create(item);
+      this.views.set(keyOf(item), view);
+      fill?.(view, item);
+    }
+    this.arrange([...this.leading, ...[...this.views.values()].map((view) => view.root)]);
+  }
+
+  // Only the elements that must move do. One that moves loses the focus, and gets it back.
+  arrange(elements) {
+    const [focused, wanted] = [document.activeElement, new Set(elements)];
+    for (const gone of [...this.root.children].filter((child) => !wanted.has(child))) gone.remove();
+    let place = this.root.firstElementChild;
+    for (const element of elements) {
+      if (element === place) place = place.nextElementSibling;
+      else this.root.insertBefore(element, place);
+    }
+    if (focused !== document.activeElement && this.root.contains(focused)) focused.focus({ preventScroll: true });
+  }
+}
+
 export const byId = (id) => document.getElementById(id);

@@ -1,6 +1,6 @@
 // Observer by peer: a fault that only some see is a pattern here, and nowhere else.
 
-import { byId, el, setClass, setText } from "./dom.js";
+import { byId, el, List, setAttribute, setClass, setText } from "./dom.js";
 import { byName, plural, time } from "./format.js";
 import { detour, isTroubled, positionOf } from "./circuit.js";
 
@@ -13,9 +13,13 @@ const FEW = 10;
 export class Matrix {
   constructor(root, choose) {
     this.root = root;
-    this.choose = choose;
-    this.shape = "";
-    this.cells = new Map();
+    const [head, body] = [el("tr"), el("tbody")];
+    const column = (peer) => ({ root: el("th", { scope: "col", title: peer }, el("span", {}, peer)) });
+    this.columns = new List(head, column, el("th", { scope: "col", class: "corner" }, "observer"));
+    this.rows = new List(body, (stream) => new Row(() => choose(stream)));
+    root.append(el("table", { class: "matrix" },
+      el("caption", { class: "hidden-text" }, "The state of each node's circuit to each peer"),
+      el("thead", {}, head), body));
   }
 
   render(streams, chosen, own) {
@@ -30,56 +34,46 @@ export class Matrix {
     setText(byId("matrix-more"), more ? hidden : "");
     const isDense = known.length > FEW;
     const [rows, peers] = isDense ? troubledFirst(streams, known) : [streams, known];
-    const shape = JSON.stringify([rows.map((s) => s.name), peers]);
-    if (shape !== this.shape) this.build(rows, peers, isDense);
-    this.shape = shape;
-    for (const stream of rows) this.fill(stream, peers, stream === chosen);
-  }
-
-  build(streams, peers, isDense) {
-    this.cells.clear();
-    const head = el("tr", {}, el("th", { scope: "col", class: "corner" }, "observer"),
-      peers.map((peer) => el("th", { scope: "col", title: peer }, el("span", {}, peer))));
-    const rows = streams.map((stream) => {
-      const name = el("span", { class: "who" }, stream.name);
-      const flow = el("span", { class: "flow" });
-      const button = el("button", { type: "button", class: "row", onclick: () => this.choose(stream) }, name, flow);
-      const cells = peers.map((peer) => {
-        const word = el("span", { class: "word" });
-        const more = el("span", { class: "more" });
-        const cell = el("td", {}, el("span", { class: "pill" }, word, more));
-        return { peer, cell, word, more };
-      });
-      this.cells.set(stream, { button, flow, cells });
-      return el("tr", {}, el("th", { scope: "row" }, button), cells.map((c) => c.cell));
-    });
     this.root.style.setProperty("--peers", peers.length);
     setClass(this.root, isDense ? "scroll dense" : "scroll");
-    this.root.replaceChildren(el("table", { class: "matrix" },
-      el("caption", { class: "hidden-text" }, "The state of each node's circuit to each peer"),
-      el("thead", {}, head), el("tbody", {}, rows)));
+    this.columns.show(peers, (peer) => peer);
+    this.rows.show(rows, (stream) => stream, (row, stream) => row.fill(stream, peers, stream === chosen));
+  }
+}
+
+class Row {
+  constructor(choose) {
+    this.name = el("span", { class: "who" });
+    this.flow = el("span", { class: "flow" });
+    this.button = el("button", { type: "button", class: "row", onclick: choose }, this.name, this.flow);
+    this.root = el("tr");
+    this.cells = new List(this.root, newCell, el("th", { scope: "row" }, this.button));
   }
 
   fill(stream, peers, isChosen) {
-    const { button, flow, cells } = this.cells.get(stream);
     const down = stream.state && !stream.state.running;
-    button.setAttribute("aria-pressed", isChosen);
-    setClass(button.closest("tr"), `${isChosen ? "chosen " : ""}${stream.flow === "live" ? "" : "faded"}`);
-    setText(flow, flowText(stream, down));
-    setClass(flow, `flow ${down ? "down" : stream.flow}`);
+    setAttribute(this.button, "aria-pressed", isChosen);
+    setClass(this.root, `${isChosen ? "chosen " : ""}${stream.flow === "live" ? "" : "faded"}`);
+    setText(this.name, stream.name);
+    setText(this.flow, flowText(stream, down));
+    setClass(this.flow, `flow ${down ? "down" : stream.flow}`);
     const of = new Map((stream.state?.circuits ?? []).map((c) => [c.peer, c]));
-    for (const { peer, cell, word, more } of cells) {
+    this.cells.show(peers, (peer) => peer, ({ root, word, more }, peer) => {
       const circuit = of.get(peer);
       const isSelf = peer === stream.said;
       const position = circuit && positionOf(circuit);
       const text = position?.word ?? (isSelf ? "itself" : down ? "down" : "–");
       setText(word, text);
       setText(more, circuit ? extra(circuit, stream.age) : "");
-      setClass(cell, position ? `tone-${position.tone}` : isSelf ? "self" : "tone-none");
-      const title = `${stream.name} to ${peer}: ${text}${circuit?.via ? ` ${detour(circuit)}` : ""}`;
-      if (cell.title !== title) cell.title = title;
-    }
+      setClass(root, position ? `tone-${position.tone}` : isSelf ? "self" : "tone-none");
+      setAttribute(root, "title", `${stream.name} to ${peer}: ${text}${circuit?.via ? ` ${detour(circuit)}` : ""}`);
+    });
   }
+}
+
+function newCell() {
+  const [word, more] = [el("span", { class: "word" }), el("span", { class: "more" })];
+  return { root: el("td", {}, el("span", { class: "pill" }, word, more)), word, more };
 }
 
 // First the observers with the most peers in trouble, and the peers that have trouble with the most observers.

@@ -14,6 +14,11 @@ export function linesOf(stream) {
     else lines.push(line);
     if (key && !begun) outages.set(key, begin(line));
   }
+  // An outage without an end may also be one of a process that has stopped, so the present state decides.
+  const circuits = stream.flow === "live" ? stream.state.circuits : [];
+  const present = new Set(circuits.map((c) => JSON.stringify([c.peer, c.trouble?.since])));
+  for (const line of outages.values())
+    line.lasts = line.ended === Infinity && present.has(JSON.stringify([line.peer, line.since]));
   return lines.filter((line) => !isOfIsolation(line));
 }
 
@@ -44,11 +49,14 @@ function grow(line, latest) {
 }
 
 // What several nodes say of the same outage is one line too, which tells what this page's own node saw, if it did.
+// An outage that is over for some nodes and lasts for others has two lines.
 export function together(lines) {
   const outages = [];
-  const seen = lines.filter((line) => line.began !== undefined).sort((a, b) => b.isOwn - a.isOwn || b.began - a.began);
+  const seen = lines.filter((line) => line.began !== undefined)
+    .sort((a, b) => (b.ended < Infinity) - (a.ended < Infinity) || b.isOwn - a.isOwn || b.began - a.began);
   for (const line of seen) {
-    const same = outages.find((o) => o.peer === line.peer && line.began <= o.ended && line.ended >= o.began);
+    const same = outages.find((o) =>
+      o.peer === line.peer && o.lasts === line.lasts && line.began <= o.ended && line.ended >= o.began);
     if (!same) outages.push({ ...line, observers: [line.node] });
     else if (!same.observers.includes(line.node)) same.observers.push(line.node);
   }

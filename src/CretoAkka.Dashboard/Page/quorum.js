@@ -3,18 +3,18 @@
 import { el, setClass, setHidden, setText } from "./dom.js";
 import { time } from "./format.js";
 import { isReached, withoutClients } from "./circuit.js";
-import { whatToDo } from "./trouble.js";
+import { Help } from "./help.js";
 
 export class QuorumLine {
   constructor(root) {
     this.verdict = el("p", { class: "verdict", role: "status", "aria-live": "polite" });
     this.sentence = el("p", { class: "sentence" });
     this.detail = el("span");
-    this.help = el("span");
+    this.help = new Help();
     this.bar = el("div", { class: "bar", "aria-hidden": "true" });
     root.append(
       el("div", { class: "quorum-words" }, el("div", { class: "first" }, this.verdict, this.sentence),
-        el("p", { class: "note" }, this.detail, this.help)),
+        el("p", { class: "note" }, this.detail, this.help.root)),
       this.bar);
   }
 
@@ -26,16 +26,8 @@ export class QuorumLine {
     setText(this.detail, reading.detail ?? "");
     // The last state of a node that is gone would look like the present.
     const state = stream.flow === "live" ? stream.state : null;
-    this.link(state);
+    this.help.fill(state?.runbook, state?.quorum?.alert);
     this.draw(state);
-  }
-
-  link(state) {
-    const key = JSON.stringify([state?.runbook, state?.quorum?.alert]);
-    if (key === this.linked) return;
-    this.linked = key;
-    const help = whatToDo(state?.runbook, state?.quorum?.alert);
-    this.help.replaceChildren(...(help ? [" ", help] : []));
   }
 
   // One block a member, as wide as it weighs. The reached members come first, and only they are filled.

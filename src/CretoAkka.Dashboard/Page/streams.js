@@ -1,10 +1,11 @@
-// One stream a node. A browser's own reconnection covers a lost connection; an answer that is none is tried again here.
+// One stream for each node. The browser reconnects after a lost connection, but not after an error or a silence.
 
 import { latencies } from "./circuit.js";
 import { read } from "./shape.js";
 import { outageOf } from "./outages.js";
 
 const RETRY = 2000;
+const REOPEN_AFTER = 10000;
 const LONGEST_SILENCE = 3000;
 const LONGEST_PATIENCE = 10000;
 const KEPT_ENTRIES = 256;
@@ -22,7 +23,6 @@ export class NodeStream {
     this.entries = [];
     this.samples = [];
     this.heardAt = null;
-    this.stateAt = 0;
     this.isWrong = false;
     this.isDoubted = false;
     this.open();
@@ -58,48 +58,58 @@ export class NodeStream {
 
   // Seconds since the state was true; it stands still where the stream does.
   get age() {
-    return this.flow === "live" ? (performance.now() - this.stateAt) / 1000 : 0;
+    return this.flow === "live" ? this.silence : 0;
   }
 
+  // Opens the stream, in place of the present one.
   open() {
-    const source = new EventSource(`${this.base}/api/circuits/stream${this.query}`);
+    this.source?.close();
+    this.reopenIn(REOPEN_AFTER);
+    const source = (this.source = new EventSource(`${this.base}/api/circuits/stream${this.query}`));
     source.addEventListener("hello", (e) => this.take("hello", e));
     source.addEventListener("entries", (e) => this.take("entries", e));
     source.addEventListener("state", (e) => this.take("state", e));
     source.onerror = () => {
-      if (source.readyState === EventSource.CLOSED) setTimeout(() => this.open(), RETRY);
+      if (source.readyState === EventSource.CLOSED) this.reopenIn(RETRY);
     };
   }
 
+  reopenIn(delay) {
+    clearTimeout(this.timer);
+    this.timer = setTimeout(() => this.open(), delay);
+  }
+
   take(kind, event) {
-    const data = read(kind, event.data, this.isOwn);
+    this.reopenIn(REOPEN_AFTER);
+    let data = read(kind, event.data, this.isOwn);
     this.isWrong = data === null;
     if (this.isWrong) {
       this.changed(this, kind, null);
       return;
     }
-    this.heardAt = performance.now();
     if (kind === "hello") {
       // Another process counts from 1 again; entries keep the instance that they belong to.
       this.hello = data;
     } else if (kind === "entries") {
-      this.add(data);
+      data = this.add(data);
     } else {
       this.state = data;
-      this.stateAt = this.heardAt;
+      this.heardAt = performance.now(); // Only a state makes the stream live, or the old state would count as new.
       this.sample();
     }
     this.changed(this, kind, data);
   }
 
+  // Returns the entries that are new. A stream that is opened again repeats the others.
   add(entries) {
     const instance = this.hello?.instance;
-    const known = new Set(this.entries.filter((e) => e.instance === instance).map((e) => e.number));
-    const fresh = entries.filter((e) => !known.has(e.number)).map((e) => ({ ...e, instance }));
+    const last = this.entries.findLast((e) => e.instance === instance)?.number ?? 0;
+    const fresh = entries.filter((e) => e.number > last).map((e) => ({ ...e, instance }));
     this.entries = withoutProbes([...this.entries, ...fresh]).slice(-KEPT_ENTRIES);
+    return fresh;
   }
 
-  // The node's clock, now.
+  // The node's clock, which stands still where the stream does.
   get now() {
     return this.state ? Date.parse(this.state.time) + this.age * 1000 : Date.now();
   }

@@ -1,6 +1,6 @@
 // What happened, newest first, of all nodes together.
 
-import { el } from "./dom.js";
+import { el, List } from "./dom.js";
 import { clock } from "./format.js";
 import { toneOf, whyOf, wordOf } from "./circuit.js";
 import { lengthOf, linesOf, together } from "./outages.js";
@@ -10,8 +10,8 @@ const SHOWN = 120;
 
 export class Timeline {
   constructor(root, empty, read) {
-    this.root = root;
-    this.empty = empty;
+    this.list = new List(root, (line) =>
+      ({ root: line ? row(line, this.nodes) : el("li", { class: "empty" }, empty) }));
     this.read = read;
   }
 
@@ -19,12 +19,9 @@ export class Timeline {
   render(streams) {
     const each = streams.map(this.read);
     const shown = together(shareOf(each)).sort(later);
-    const key = JSON.stringify(shown.map((e) => [e.node, e.instance, e.number, e.observers]));
-    if (key !== this.key) {
-      this.root.replaceChildren(...shown.map((line) => row(line, streams.length)));
-      if (shown.length === 0) this.root.append(el("li", { class: "empty" }, this.empty));
-    }
-    this.key = key;
+    this.nodes = streams.length;
+    this.list.show(shown.length > 0 ? shown : [null],
+      (line) => line && JSON.stringify([line.node, line.instance, line.number, line.observers]));
     return shown.length;
   }
 }

@@ -5,6 +5,7 @@ using System.Net.ServerSentEvents;
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 
 namespace CretoAkka.Node.Operators;
 
@@ -61,6 +62,7 @@ internal sealed class NodeClient(NodeUrl url, TimeSpan? patience = null) : IDisp
             throw new OperatorException("The token has characters that are not allowed.");
         if (token is not null)
             request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
+        request.Headers.Add("Creto-Deadline", (await DeadlineAsync(cancellation)).ToString("O"));
         request.Content = new StringContent(
             JsonSerializer.Serialize(
                 new ActRequest(act.Duration?.TotalSeconds, act.OverrideBudget), ReadingJson.Default.ActRequest),
@@ -70,19 +72,24 @@ internal sealed class NodeClient(NodeUrl url, TimeSpan? patience = null) : IDisp
             async limit =>
             {
                 using var response = await SendAsync(request, limit, HttpStatusCode.Conflict);
-                var reply = Read(await response.Content.ReadAsStringAsync(limit));
+                var reply = Read(await response.Content.ReadAsStringAsync(limit), ReadingJson.Default.ActReading);
+                var advice = reply?.Reply == "BudgetSpent" ? " To override that, add --override-budget." : "";
                 var said = CircuitText.Printable(
                     $"{act.Peer}: {act.Name}: {reply?.Message}", CircuitText.SentenceLength);
-                return response.StatusCode == HttpStatusCode.OK ? said : throw new OperatorException(said);
+                return response.StatusCode == HttpStatusCode.OK ? said : throw new OperatorException(said + advice);
             },
             cancellation);
     }
 
-    private ActReading? Read(string body)
+    // A node that hangs must not run the command after this client has given up. Its own clock decides that.
+    private async Task<DateTimeOffset> DeadlineAsync(CancellationToken cancellation) =>
+        (Read(await ReadAsync(cancellation), ReadingJson.Default.NodeReading)?.Time ?? default) + (_patience / 2);
+
+    private T? Read<T>(string body, JsonTypeInfo<T> type)
     {
         try
         {
-            return JsonSerializer.Deserialize(body, ReadingJson.Default.ActReading);
+            return JsonSerializer.Deserialize(body, type);
         }
         catch (JsonException e)
         {

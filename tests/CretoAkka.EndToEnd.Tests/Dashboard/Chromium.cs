@@ -11,6 +11,18 @@ internal sealed class ChromiumFactAttribute : FactAttribute
         if (Chromium.Path is null && Environment.GetEnvironmentVariable("CI") != "true")
             Skip = "chromium is not on PATH (Debian: apt-get install chromium-headless-shell fonts-liberation).";
     }
+
+    /// <summary>Another program that the test needs.</summary>
+    public string? Also
+    {
+        get;
+        set
+        {
+            field = value;
+            if (Promtool.OnPath(value!) is null && Environment.GetEnvironmentVariable("CI") != "true")
+                Skip = $"{value} is not on PATH.";
+        }
+    }
 }
 
 /// <summary>Browser tests depend on timing, so no other test runs in parallel.</summary>

@@ -41,6 +41,9 @@ internal sealed class CircuitPage : IAsyncDisposable
     /// <summary>The quorum summary at the top of the page.</summary>
     public ILocator Quorum => Page.Locator("#quorum .sentence");
 
+    /// <summary>The message about the latest command.</summary>
+    public ILocator Said => Page.Locator("#said");
+
     public static async Task<CircuitPage> OpenAsync(IBrowserContext context, Uri url)
     {
         var page = new CircuitPage(context, await context.NewPageAsync());
@@ -52,6 +55,12 @@ internal sealed class CircuitPage : IAsyncDisposable
     /// <summary>A peer's card.</summary>
     public ILocator Card(string peer) =>
         Page.GetByRole(AriaRole.Article, new() { Name = peer, Exact = true });
+
+    /// <summary>A button on a peer's card.</summary>
+    public ILocator Button(string peer, string name) =>
+        Card(peer).GetByRole(AriaRole.Button, new() { Name = name, Exact = true });
+
+    public Task PressAsync(string peer, string button) => Button(peer, button).ClickAsync();
 
     /// <summary>The state label on a peer's card.</summary>
     public ILocator Word(string peer) => Card(peer).Locator("header .pill");

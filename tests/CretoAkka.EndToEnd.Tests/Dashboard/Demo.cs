@@ -28,13 +28,13 @@ internal sealed class Demo : IAsyncDisposable
     public string Token => Link.Fragment["#token=".Length..];
 
     /// <summary>
-    /// Returns the first of four free ports. Another test's demo could take the default ports while this demo restarts.
+    /// Returns the first of some free ports. Another test's demo could take the default ports while this demo restarts.
     /// </summary>
-    public static int UnusualPort()
+    public static int UnusualPort(int count = 4)
     {
         var taken = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners()
             .Select(listener => listener.Port).ToHashSet();
-        return Enumerable.Range(14_080, 1000).First(first => !taken.Overlaps(Enumerable.Range(first, 4)));
+        return Enumerable.Range(14_080, 1000).First(first => !taken.Overlaps(Enumerable.Range(first, count)));
     }
 
     /// <summary>Starts the demo. Circuits stay open long enough to be observed on a slow machine.</summary>

@@ -51,12 +51,12 @@ public sealed class DemoPageTests(Chromium chromium)
         await page.SaysAsync("node-2", "Closed");
         Assert.DoesNotContain(demo.Token, page.Page.Url, StringComparison.Ordinal);
 
-        await ClickAsync(page, "node-2", "Force open");
+        await page.PressAsync("node-2", "Force open");
         await page.SaysAsync("node-2", "Forced open", SeenWithin);
-        await ClickAsync(page, "node-3", "Force open");
+        await page.PressAsync("node-3", "Force open");
         await Expect(page.Page.Locator("#said")).ToContainTextAsync("too few members would be left for a quorum");
-        await Expect(Button(page, "node-3", "Force open anyway")).ToBeVisibleAsync();
-        await ClickAsync(page, "node-2", "Reset");
+        await Expect(page.Button("node-3", "Force open anyway")).ToBeVisibleAsync();
+        await page.PressAsync("node-2", "Reset");
         await page.SaysAsync("node-2", "Closed", SeenWithin);
 
         await Expect(page.Page.Locator("#acts")).ToContainTextAsync("resetdone · from 127.0.0.1");
@@ -71,7 +71,8 @@ public sealed class DemoPageTests(Chromium chromium)
         {
             await using var page = await chromium.OpenAsync(demo.Page);
             await page.SaysAsync("node-4", "Closed");
-            await Expect(page.Page.Locator("#cards button, #access *, #panel *")).ToHaveCountAsync(0);
+            await Expect(page.Page.Locator("#cards button, #access input, #panel *")).ToHaveCountAsync(0);
+            await Expect(page.Page.Locator("#access")).ToContainTextAsync("Commands are off");
             using var refused = await demo.PostAsync("/api/circuits/node-4/force-open", token: "any");
             Assert.Equal(HttpStatusCode.Forbidden, refused.StatusCode);
         }
@@ -79,7 +80,7 @@ public sealed class DemoPageTests(Chromium chromium)
         await using var open = await Demo.StartAsync(control: true);
         await using var stranger = await chromium.OpenAsync(open.Page);
         await stranger.SaysAsync("node-4", "Closed");
-        await Expect(stranger.Page.Locator("#access input")).ToBeVisibleAsync();
+        await Expect(stranger.Page.Locator("#access")).ToContainTextAsync("Commands need a token.");
         await Expect(stranger.Page.Locator("#cards button, #panel *")).ToHaveCountAsync(0);
         using var unknown = await open.PostAsync("/api/circuits/node-4/force-open", token: null);
         Assert.Equal(HttpStatusCode.Unauthorized, unknown.StatusCode);
@@ -109,6 +110,17 @@ public sealed class DemoPageTests(Chromium chromium)
         Assert.All(page.Errors, error => Assert.Contains("net::ERR_", error, StringComparison.Ordinal));
     }
 
+    [ChromiumFact]
+    public async Task Opened_as_localhost_the_page_shows_all_four_nodes()
+    {
+        await using var demo = await Demo.StartAsync(control: false);
+
+        await using var page = await chromium.OpenAsync(new UriBuilder(demo.Page) { Host = "localhost" }.Uri);
+
+        await Expect(page.Page.Locator("#nodes .live")).ToHaveCountAsync(4);
+        await Expect(page.Page.Locator("table.matrix tbody tr")).ToHaveCountAsync(4);
+    }
+
     private static async Task CountsDownAsync(CircuitPage page, string peer)
     {
         var first = await page.LeftAsync(peer);
@@ -118,9 +130,4 @@ public sealed class DemoPageTests(Chromium chromium)
             + "`article[aria-label='${name}'] .left`).textContent); return left > 0 && left < first - 0.3; }",
             new object[] { peer, first });
     }
-
-    private static ILocator Button(CircuitPage page, string peer, string name) =>
-        page.Card(peer).GetByRole(AriaRole.Button, new() { Name = name, Exact = true });
-
-    private static Task ClickAsync(CircuitPage page, string peer, string name) => Button(page, peer, name).ClickAsync();
 }

@@ -19,6 +19,7 @@ internal static class Frames
     /// <summary>A closed circuit.</summary>
     public static JsonObject Circuit(string peer) => JsonNode.Parse($$$"""
         {"peer":{{{JsonSerializer.Serialize(peer)}}},"state":"Closed","mode":"Automatic","cause":"None",
+        "reach":"Reached",
         "suspected":false,"evidence":null,"weight":0,"successes":1,"failures":0,"rejected":0,"trips":0,"successRate":1,
         "consecutiveFailures":0,"failureThreshold":5,"probesInFlight":0,"halfOpenMaxCalls":3,"probesSucceeded":0,
         "successThreshold":2,"timeInState":1,"changesIn":null,"latencyP50":null,"latencyP99":null,"timeout":1,

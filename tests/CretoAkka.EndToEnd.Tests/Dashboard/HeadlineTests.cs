@@ -62,6 +62,35 @@ public sealed class HeadlineTests(Chromium chromium)
     }
 
     [ChromiumFact]
+    public async Task A_quorum_that_returns_twice_is_dated_by_its_return_and_not_by_the_log()
+    {
+        using var network = new VirtualNetwork { Hocon = Members };
+        var node = network.Start("node-1");
+        await using var host = await ServeAsync(node);
+        network.Start("node-2");
+        network.Start("node-3");
+        network.Introduce();
+        network.Pass(Seconds(5));
+        network.Nodes["node-3"].Kill();
+        for (var i = 0; i < 2; i++)
+        {
+            network.Nodes["node-2"].Kill();
+            network.Pass(Seconds(5));
+            network.Start("node-2");
+            network.Pass(Seconds(5));
+        }
+        var back = node.Time.GetUtcNow();
+        network.Pass(Seconds(40));
+
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+
+        var times = page.Page.Locator("#timeline li", new() { HasText = "Quorum back" }).Locator("time");
+        await Expect(times).ToHaveCountAsync(2);
+        var shown = DateTimeOffset.Parse((await times.First.GetAttributeAsync("datetime"))!, formatProvider: null);
+        Assert.InRange(shown, back - Seconds(5), back + Seconds(1));
+    }
+
+    [ChromiumFact]
     public async Task A_node_whose_members_fall_silent_together_is_told_to_check_its_network()
     {
         using var network = new VirtualNetwork { Hocon = Members };

@@ -88,6 +88,7 @@ public sealed class HostPageTests(Chromium chromium)
         await page.SaysAsync("node-2", "Closed");
         // The other node does not list this node, so this page may not read its stream.
         await Expect(page.Page.Locator("#nodes .none")).ToHaveCountAsync(1);
+        await Expect(page.Page.Locator("#matrix-origin")).ToContainTextAsync("only the pages in creto.dashboard.nodes");
 
         for (var i = 0; i < 5; i++)
             host.Circuits.RecordFailure("node-2");

@@ -62,7 +62,8 @@ public sealed class TroublePageTests(Chromium chromium)
 
         await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
 
-        await Expect(page.Page.Locator("#troubles .peer")).ToContainTextAsync(["node-5", "node-2"], Patient);
+        await Expect(page.Page.Locator("#troubles strong"))
+            .ToContainTextAsync(["node-5", "node-1 → node-2"], Patient);
     }
 
     [ChromiumFact]

@@ -53,8 +53,8 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     {
         (_commands, _peers, _quorum, _node) = (commands, peers, quorum, node);
         _names = new(peers, node);
-        _quorumLog = new(_log, (change, detail) =>
-            Context.System.EventStream.Publish(new QuorumNotice(quorum.Instance, change, detail)));
+        _quorumLog = new(_log, (change, detail, age) =>
+            Context.System.EventStream.Publish(new QuorumNotice(quorum.Instance, change, detail, age)));
         _late = new(Self, node.MessageLog.AtStop, _log);
         Receive<SessionProtocol.IInbound>(HandleInbound);
         Receive<QuarantineWanted>(_ => quorum.QuarantineProvenFaulty());

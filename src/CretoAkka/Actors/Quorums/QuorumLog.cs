@@ -5,8 +5,8 @@ namespace CretoAkka.Quorums;
 
 /// <summary>Logs when this node loses its quorum, and when the quorum is back. Not thread-safe.</summary>
 /// <param name="log">The log.</param>
-/// <param name="announce">Gets each warning too, so that the live page tells the same story.</param>
-internal sealed class QuorumLog(ILoggingAdapter log, Action<QuorumChange, string> announce)
+/// <param name="announce">Gets each warning too, and how long ago its change was, for the live page.</param>
+internal sealed class QuorumLog(ILoggingAdapter log, Action<QuorumChange, string, TimeSpan> announce)
 {
     // A loss must last this long, so that members that fail together are named together.
     private static readonly TimeSpan MinLoss = TimeSpan.FromSeconds(1);
@@ -49,7 +49,8 @@ internal sealed class QuorumLog(ILoggingAdapter log, Action<QuorumChange, string
             log.Warning("This node reaches a quorum, after {Seconds} s", seconds);
         announce(
             outage.IsLoss ? QuorumChange.QuorumBack : QuorumChange.QuorumReached,
-            FormattableString.Invariant($"after {seconds} s"));
+            FormattableString.Invariant($"after {seconds} s"),
+            now - backAt);
         (_outage, _returnLoggedAt) = (null, now);
     }
 
@@ -72,13 +73,14 @@ internal sealed class QuorumLog(ILoggingAdapter log, Action<QuorumChange, string
             Warn(members, reached, Names(missing.Select(member => member.Value)), _outage.IsLoss);
             announce(
                 _outage.IsLoss ? QuorumChange.QuorumLost : QuorumChange.NoQuorum,
-                QuorumWords.Describe(members, reached, missing));
+                QuorumWords.Describe(members, reached, missing),
+                _outage.Named.Count == 0 ? now - lostAt : TimeSpan.Zero);
             _outage.Named.UnionWith(missing);
         }
         if (!seemsCutOff || _outage.WasCutOff)
             return;
         log.Warning("{Advice}", QuorumWords.CutOff);
-        announce(QuorumChange.CutOff, QuorumWords.CutOff);
+        announce(QuorumChange.CutOff, QuorumWords.CutOff, TimeSpan.Zero);
         _outage.WasCutOff = true;
     }
 

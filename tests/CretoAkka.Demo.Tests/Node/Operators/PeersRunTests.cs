@@ -210,7 +210,7 @@ public sealed class PeersRunTests
         host.Circuits.SetMembership(1, ["node-1", "node-2", "node-3"]);
 
         Assert.Equal(1, await ActAsync(host, "--force-open", "node-2"));
-        Assert.Contains("too few members would be left for a quorum", _error.ToString(), StringComparison.Ordinal);
+        Assert.Matches("too few members would be left for a quorum.*add --override-budget", _error.ToString());
         Assert.Equal(0, await ActAsync(host, "--force-open", "node-2", "--override-budget"));
         Assert.Equal(CircuitMode.ForcedOpen, host.Circuits.GetStats("node-2").Mode);
     }

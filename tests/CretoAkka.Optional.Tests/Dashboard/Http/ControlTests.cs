@@ -109,8 +109,29 @@ public sealed class ControlTests
         Assert.Equal(-1, state.RootElement.GetProperty("quorum").GetProperty("margin").GetInt64());
         Assert.Equal(2, state.RootElement.GetProperty("quorum").GetProperty("reached").GetInt64());
         var sentence = reply.GetProperty("message").GetString()!;
-        Assert.Contains("Not reached now: node-3. ", sentence, StringComparison.Ordinal);
-        Assert.Contains("--override-budget", sentence, StringComparison.Ordinal);
+        Assert.EndsWith("Not reached now: node-3.", sentence, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("/api/circuits/node-2/force-open", "2001-01-01T00:00:00Z", HttpStatusCode.Gone)]
+    [InlineData("/api/circuit-panel/node-2/pause", "2001-01-01T00:00:00Z", HttpStatusCode.Gone)]
+    [InlineData("/api/circuits/node-2/force-open", "soon", HttpStatusCode.Gone)]
+    [InlineData("/api/circuits/node-2/force-open", "2999-01-01T00:00:00Z", HttpStatusCode.OK)]
+    public async Task A_command_runs_only_before_its_deadline(string path, string deadline, HttpStatusCode expected)
+    {
+        var isPressed = false;
+        await using var host = await DashboardHost.WithControlAsync(configure: options => options.Panel = new(
+            "Faults", [new("node-2", "pause", _ => Task.FromResult($"{isPressed = true}"))]));
+        host.Circuits.AddPeer("node-2");
+        using var request = new HttpRequestMessage(HttpMethod.Post, path)
+        {
+            Headers = { { "Authorization", $"Bearer {DashboardHost.Token}" }, { "Creto-Deadline", deadline } },
+        };
+
+        using var answer = await host.Http.SendAsync(request);
+
+        Assert.Equal(expected, answer.StatusCode);
+        Assert.Equal(answer.IsSuccessStatusCode, isPressed || host.Circuits.GetState("node-2") == CircuitState.Open);
     }
 
     [Fact]
