@@ -41,15 +41,16 @@ export class Control {
     this.check();
   }
 
-  // Asks the node whether it takes the token. Each hello repeats that, because the node may have another token now.
+  // Asks the node whether it takes the token. Each hello repeats that until it does.
   async check() {
     const { token, stream: { hello } } = this;
     if (!hello) return;
     this.draw();
-    if (!hello.control || !token) return;
+    if (!hello.control || !token || this.isAccepted) return;
     const reply = await this.post("/api/circuit-access");
     if (this.token === token && reply.reply === "Done") this.isAccepted = true;
-    else if (!this.isAccepted) say(reply.isLost ? "The node has not checked the token yet." : reply.message);
+    if (this.isAccepted) byId("said").classList.remove("shown");
+    else say(reply.isLost ? "The node has not checked the token yet." : reply.message);
     this.draw();
   }
 
@@ -74,6 +75,8 @@ export class Control {
 
   async post(path, { body, deadline, patience = PATIENCE } = {}) {
     const { token, stream } = this;
+    // A browser has six connections to a node, and each tab takes one. Closing this stream lets the request pass.
+    const slow = setTimeout(() => stream.open(), SLOW);
     try {
       const answer = await fetch(`${stream.base}${path}${stream.query}`, {
         method: "POST",
@@ -92,6 +95,8 @@ export class Control {
       if (answer.status < 500) return { reply: "Failed", message: `The answer was ${answer.status}.` };
     } catch {
       // This is the same as an error of a proxy.
+    } finally {
+      clearTimeout(slow);
     }
     return { reply: "Failed", message: NO_ANSWER, isLost: true };
   }
@@ -100,12 +105,9 @@ export class Control {
     const { stream } = this;
     const deadline = new Date(Date.parse(stream.state.time) + stream.silence * 1000 + DEADLINE).toISOString();
     say(`${title} Waiting for ${stream.name}.`, { stays: true });
-    // A browser has six connections to a node, and each tab takes one. Closing this stream lets the command pass.
-    const slow = setTimeout(() => stream.open(), SLOW);
-    const [reply, late] = [this.post(path, { ...options, deadline }), pause(PATIENCE)];
-    const { isLost } = await reply;
-    clearTimeout(slow);
-    if (isLost) await late; // A proxy may have given up while the node can still read the command in time.
+    const late = pause(PATIENCE);
+    const reply = await this.post(path, { ...options, deadline });
+    if (reply.isLost) await late; // A proxy may have given up while the node can still read the command in time.
     return reply;
   }
 

@@ -67,7 +67,8 @@ class Row {
     setText(this.why, kind === "observer" ? `towards ${peers}: ${whyOf(circuit.trouble)}` : whyOf(circuit.trouble));
     this.help.fill(runbook, circuit.trouble.alert);
     setText(this.facts, [
-      kind === "link" && "the fault may be at either end, or between them",
+      kind === "link" && circuit.mode === "Automatic" && !circuit.evidence
+        && "the fault may be at either end, or between them",
       sinceOf(circuit.trouble, running.get(observer).now),
       silence(circuit),
       undelivered(circuit) > 0 && `${plural(undelivered(circuit), "message", "messages")} undelivered`,

@@ -45,7 +45,7 @@ internal sealed class HostedSettings : Setup
     {
         var source = new SectionSource(section);
         _sources.Add(source);
-        Add(_sections, below => SectionLayer.Over(below, root, source.Read()));
+        Add(_sections, below => SectionLayer.Over(below, root, source.Read(), Over(below, _options)));
     }
 
     public void Add(string root, CretoOptions options) =>
@@ -57,10 +57,11 @@ internal sealed class HostedSettings : Setup
         List<Func<CretoConfiguration, CretoConfiguration>> layers, Func<CretoConfiguration, CretoConfiguration> layer)
     {
         if (_files.Count + _sections.Count + _options.Count == 0)
-            _builder.AddSetup(ConfigurationLayers.None.With(Over));
+            _builder.AddSetup(ConfigurationLayers.None.With(below => Over(below, [.. _files, .. _sections, .. _options])));
         layers.Add(layer);
     }
 
-    private CretoConfiguration Over(CretoConfiguration below) =>
-        _files.Concat(_sections).Concat(_options).Aggregate(below, static (whole, layer) => layer(whole));
+    private static CretoConfiguration Over(
+        CretoConfiguration below, IEnumerable<Func<CretoConfiguration, CretoConfiguration>> layers) =>
+        layers.Aggregate(below, static (whole, layer) => layer(whole));
 }

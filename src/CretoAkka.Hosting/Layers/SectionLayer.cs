@@ -25,7 +25,8 @@ internal sealed partial class SectionLayer
         from length in Enumerable.Range(1, segments.Length)
         select string.Join('.', segments[..length])).Distinct().ToDictionary(Plain, path => path.Split('.')[^1]));
 
-    // .NET's configuration ignores the case of names too, so each name keeps the spelling that it has first.
+    // .NET's configuration ignores the case of names too, so a name is spelt as in HOCON or the options, else as in
+    // the first provider that has it. Environment variables, which are often in capitals, come last.
     private readonly HashSet<(bool IsInstance, string Name)> _inHocon;
     private readonly Dictionary<(bool IsInstance, string Upper), string> _spellings = [];
 
@@ -40,12 +41,17 @@ internal sealed partial class SectionLayer
     [GeneratedRegex(@"^(\[[^\]]*\]|[^:])*(:[0-9]+(?=:|$))?", RegexOptions.ExplicitCapture, 10_000)]
     private static partial Regex Name { get; }
 
-    /// <summary>
-    /// Returns the configuration <paramref name="below"/>, overridden by the values. The last one wins.
-    /// </summary>
-    public static CretoConfiguration Over(CretoConfiguration below, string root, IEnumerable<SectionValue> values)
+    /// <summary>Returns a configuration that is overridden by values, of which the last one wins.</summary>
+    /// <param name="below">The configuration to override.</param>
+    /// <param name="root">The key of the section in HOCON.</param>
+    /// <param name="values">The values.</param>
+    /// <param name="others">All other layers, if there are more than those below.</param>
+    public static CretoConfiguration Over(
+        CretoConfiguration below, string root, List<SectionValue> values, CretoConfiguration? others = null)
     {
-        var layer = new SectionLayer(below);
+        var layer = new SectionLayer(others ?? below);
+        foreach (var value in values.Where(value => !value.IsVariable))
+            layer.PlaceOf(root, value.Path); // This records the spellings.
         return below.WithValues(
             from value in values
             let place = layer.PlaceOf(root, value.Path)

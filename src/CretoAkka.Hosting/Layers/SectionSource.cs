@@ -12,6 +12,10 @@ namespace CretoAkka.Hosting.Layers;
 /// </remarks>
 internal sealed class SectionSource(IConfiguration section)
 {
+    // A reference to the packages of these providers would force our version on every host.
+    private const string Chained = "ChainedConfigurationProvider";
+    private const string Variables = "EnvironmentVariablesConfigurationProvider";
+
     private readonly Lock _lock = new();
     private readonly string? _path = (section as IConfigurationSection)?.Path;
     private Dictionary<IConfigurationProvider, Reading> _accepted = [];
@@ -19,20 +23,15 @@ internal sealed class SectionSource(IConfiguration section)
 
     public IConfiguration Section => section;
 
-    // A section does not show its root.
-    private IConfigurationRoot? Root => section as IConfigurationRoot
-        ?? section.GetType().GetFields(BindingFlags.Instance | BindingFlags.NonPublic)
-            .Select(one => one.GetValue(section)).OfType<IConfigurationRoot>().FirstOrDefault();
-
     /// <summary>Returns the values, each after those that it overrides.</summary>
     /// <exception cref="CretoConfigurationException">A provider has more values than a HOCON file may have.</exception>
     public List<SectionValue> Read()
     {
-        if (Root is not { } root)
+        if (RootOf(section) is not { } root)
             return [.. section.AsEnumerable().Select(one => At(one.Key, one.Value))];
         lock (_lock)
         {
-            _latest = root.Providers.Distinct().ToDictionary(provider => provider, Read);
+            _latest = ProvidersOf(root).Distinct().ToDictionary(provider => provider, Read);
             return [.. _latest.Values.SelectMany(reading => reading.Values)];
         }
     }
@@ -49,6 +48,15 @@ internal sealed class SectionSource(IConfiguration section)
         }
     }
 
+    // Neither a section nor the provider of a chained configuration shows its root.
+    private static IConfigurationRoot? RootOf(object part) => part as IConfigurationRoot
+        ?? part.GetType().GetFields(BindingFlags.Instance | BindingFlags.NonPublic)
+            .Select(one => one.GetValue(part)).OfType<IConfigurationRoot>().FirstOrDefault();
+
+    private static IEnumerable<IConfigurationProvider> ProvidersOf(IConfigurationRoot root) =>
+        root.Providers.SelectMany(
+            one => one.GetType().Name == Chained && RootOf(one) is { } inner ? ProvidersOf(inner) : [one]);
+
     private Reading Read(IConfigurationProvider provider)
     {
         // A provider lists a child once for each value below it. Walking a huge section would take minutes.
@@ -63,15 +71,16 @@ internal sealed class SectionSource(IConfiguration section)
             : new([.. ValuesBelow(provider, _path)], IsKept: false);
     }
 
-    // Listing the children of a key reads all keys of the provider, so that is left out for a key with a text.
+    // Listing the children of a key reads all keys of the provider, so that is left out for a key with only a text.
     private IEnumerable<SectionValue> ValuesBelow(IConfigurationProvider provider, string? parent)
     {
-        foreach (var child in provider.GetChildKeys([], parent).Distinct(StringComparer.OrdinalIgnoreCase))
+        var children = provider.GetChildKeys([], parent).CountBy(child => child, StringComparer.OrdinalIgnoreCase);
+        foreach (var (child, values) in children)
         {
             var path = parent is null ? child : ConfigurationPath.Combine(parent, child);
             if (provider.TryGet(path, out var text))
-                yield return At(path, text);
-            foreach (var value in string.IsNullOrEmpty(text) ? ValuesBelow(provider, path) : [])
+                yield return At(path, text) with { IsVariable = provider.GetType().Name == Variables };
+            foreach (var value in values > 1 || string.IsNullOrEmpty(text) ? ValuesBelow(provider, path) : [])
                 yield return value;
         }
     }
@@ -86,4 +95,8 @@ internal sealed class SectionSource(IConfiguration section)
 /// <param name="Path">The path below the section, with colons.</param>
 /// <param name="Text">The value. Null takes back the values that it overrides.</param>
 /// <param name="FullPath">The path from the root.</param>
-internal sealed record SectionValue(string Path, string? Text, string FullPath);
+internal sealed record SectionValue(string Path, string? Text, string FullPath)
+{
+    /// <summary>Whether the value comes from an environment variable.</summary>
+    public bool IsVariable { get; init; }
+}

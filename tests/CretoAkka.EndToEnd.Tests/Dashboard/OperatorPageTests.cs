@@ -45,14 +45,15 @@ public sealed class OperatorPageTests(Chromium chromium)
     {
         await using var host = await DashboardHost.WithControlAsync();
         host.Circuits.AddPeer("node-2");
-        await using var page = await chromium.OpenAsync(new Uri(host.Url, WithToken));
-        await Expect(page.Button("node-2", "Reset")).ToBeVisibleAsync();
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+        await page.SaysAsync("node-2", "Closed");
         for (var tab = 0; tab < 5; tab++)
         {
             var other = await CircuitPage.OpenAsync(page.Page.Context, new Uri(host.Url, "/circuits"));
             await other.SaysAsync("node-2", "Closed");
         }
 
+        await page.Page.GotoAsync(new Uri(host.Url, WithToken).ToString());
         await page.PressAsync("node-2", "Force open");
 
         await page.SaysAsync("node-2", "Forced open");

@@ -145,6 +145,25 @@ public sealed class FollowTests : IDisposable
         Assert.Equal(3, node.Circuits.Settings.Default.Circuit.FailureThreshold);
     }
 
+    [Fact]
+    public async Task A_refused_override_ends_when_its_file_is_deleted()
+    {
+        var conf = Write("node.conf", "creto.circuit-breaker.timeout = 10s");
+        using var json = (ConfigurationRoot)new ConfigurationBuilder()
+            .AddJsonFile(At("more.json"), optional: true).Build();
+        await using var node = await StartAsync(
+            akka => akka.AddCretoHoconFile(conf).WithCircuitBreakers(json.GetSection("Creto")));
+        Write("more.json", """{ "Creto": { "CircuitBreaker": { "Timeout": "soon" } } }""");
+        json.Reload();
+        Assert.StartsWith("The changed settings are refused", await NextAsync(), StringComparison.Ordinal);
+
+        File.Delete(At("more.json"));
+        json.Reload();
+        Write("node.conf", "creto.circuit-breaker.timeout = 20s");
+
+        Assert.Equal("Settings changed: creto.circuit-breaker.timeout 10s -> 20s", await NextAsync());
+    }
+
     [UnixTheory]
     [InlineData("the file is a link")]
     [InlineData("the folder is a link to a release")]

@@ -41,8 +41,9 @@ public sealed class SectionSourceTests : IDisposable
     private (IConfigurationRoot Root, SectionSource Source) Start()
     {
         File.WriteAllText(_folder["more.json"], """{ "Creto": { "Node": "a" } }""");
-        var root = new ConfigurationBuilder().AddJsonFile(_folder["more.json"], optional: true).Build();
-        var source = new SectionSource(root.GetSection("Creto"));
+        var root = new ConfigurationBuilder().AddJsonFile(_folder["more.json"], optional: true)
+            .AddInMemoryCollection([new("Other", "value")]).Build();
+        var source = new SectionSource(new ConfigurationBuilder().AddConfiguration(root).Build().GetSection("Creto"));
         Assert.Single(source.Read());
         return (root, source);
     }

@@ -1,3 +1,4 @@
+using Akka.Hosting;
 using CretoAkka.Configuration;
 using CretoAkka.Hosting.Layers;
 using Microsoft.Extensions.Configuration;
@@ -104,20 +105,35 @@ public sealed class SectionTests
     }
 
     [Theory]
-    [InlineData("", "Creto:CircuitBreaker:Peers:store:FailureThreshold")]
-    [InlineData("creto.circuit-breaker.peers.store.failure-threshold = 2", "Other")]
-    public void A_variable_in_capitals_tunes_the_peer_that_a_file_names(string hocon, string keyInJson)
+    [InlineData("an earlier provider")]
+    [InlineData("a later provider")]
+    [InlineData("HOCON")]
+    [InlineData("the options")]
+    public async Task A_variable_in_capitals_tunes_the_peer_that_is_named_in(string place)
     {
-        var root = new ConfigurationBuilder()
-            .AddInMemoryCollection([new(keyInJson, "2")])
-            .AddInMemoryCollection([new("CRETO:CIRCUITBREAKER:PEERS:STORE:TIMEOUT", "7s")]).Build();
+        var prefix = $"{Guid.NewGuid():N}_";
+        Environment.SetEnvironmentVariable($"{prefix}CRETO__CIRCUITBREAKER__PEERS__STORE__TIMEOUT", "7s");
+        var root = new ConfigurationBuilder().AddInMemoryCollection(Json("an earlier provider"))
+            .AddEnvironmentVariables(prefix).AddInMemoryCollection(Json("a later provider")).Build();
+        var hocon = place == "HOCON" ? "creto.circuit-breaker.peers.store.failure-threshold = 2" : "creto {}";
 
-        var (name, peer) = Assert.Single(SectionLayer.Over(
-            CretoConfiguration.Reference.WithText(hocon, "test"), "creto",
-            new SectionSource(root.GetSection("Creto")).Read()).ToSettings().Peers);
+        await using var node = await Node.StartAsync((akka, _) => akka.AddHocon(hocon, HoconAddMode.Prepend)
+            .WithCircuitBreakers(root.GetSection("Creto"), options =>
+            {
+                if (place == "the options")
+                    options.CircuitBreaker.Peers["store"] = new() { FailureThreshold = 2 };
+            }));
 
+        var (name, peer) = Assert.Single(node.Circuits.Settings.Peers);
         Assert.Equal(("store", 2, 7), (name.Value, peer.Circuit.FailureThreshold, peer.Circuit.OpenTimeout.Seconds));
+
+        KeyValuePair<string, string?>[] Json(string at) =>
+            at == place ? [new("Creto:CircuitBreaker:Peers:store:FailureThreshold", "2")] : [];
     }
+
+    [Fact]
+    public void A_name_with_a_port_is_kept_beside_the_same_name_without() => Assert.Equal(
+        2, Read(("Node", "h"), ("Quorum:Members:h", "1"), ("Quorum:Members:h:81", "1")).Quorum.Members.Count);
 
     [Fact]
     public void A_later_provider_wins_in_any_spelling_and_can_replace_one_item_of_a_list()

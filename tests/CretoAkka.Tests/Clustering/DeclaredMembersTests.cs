@@ -30,6 +30,22 @@ public sealed class DeclaredMembersTests : ClusterTest
     }
 
     [Fact]
+    public async Task Members_in_new_settings_replace_those_of_the_cluster_in_any_epoch()
+    {
+        var a = Node("a");
+        await ReportUpAsync(a, to: a);
+        await ReportUpAsync(Node("b"), to: a);
+        var (circuits, before) = (PeerCircuits.Get(a), PeerCircuits.Get(a).Settings);
+
+        circuits.UpdateSettings(before with
+        {
+            Quorum = before.Quorum with { Members = before.Quorum.Members.Add("a", 1).Add("c", 1) },
+        });
+
+        Assert.Equal(["a", "c"], MembersOf(a));
+    }
+
+    [Fact]
     public async Task A_declared_member_stays_a_peer_when_it_has_left()
     {
         var a = Node("a", more: "creto.quorum.members { a = 1, b = 1 }", keepsDowned: false);

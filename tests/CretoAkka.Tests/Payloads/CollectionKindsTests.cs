@@ -51,6 +51,12 @@ public sealed class CollectionKindsTests : CodecTest
     public void A_set_of_records_that_compare_in_another_way_is_refused() => Assert.Matches(
         "set of .*Caseless.*set of .*Batch.*set of .*Chain.*use an array", Refusal(new OddSets([], [], [])));
 
+    [Fact]
+    public void A_set_whose_records_would_be_equal_at_the_receiver_is_refused_by_the_sender() => Assert.Contains(
+        "two keys that are equal",
+        Refusal(new Slots(new([new(1), new(1)], ReferenceEqualityComparer.Instance))),
+        StringComparison.Ordinal);
+
     internal readonly record struct NodeId(string Name);
 
     internal sealed record Server(NodeId Id, int? Port);
