@@ -7,7 +7,7 @@ namespace CretoAkka.Experiments.Tests;
 /// The primary hangs from 10 s to 20 s, and the next primary is slow from 30 s to 40 s. Sixty writes are sent each
 /// second.
 /// </summary>
-[Trait("Decision", "D23")]
+[Trait("Rule", "advice")]
 public class HungPrimaryRunTests
 {
     private static readonly HungPrimaryRun Run = new()

@@ -4,7 +4,7 @@ using CretoAkka.Experiments.Measures;
 namespace CretoAkka.Experiments.Tests;
 
 /// <summary>View timeouts of 1, 5 and 10 s, with circuits that detect the hang after 1 s.</summary>
-[Trait("Decision", "D23")]
+[Trait("Rule", "advice")]
 public sealed class HungPrimaryTableTests
 {
     private static readonly HungPrimaryWays Good = new(

@@ -11,7 +11,7 @@ internal static class DeadPeerTables
         "A peer's process is killed, and stays dead.",
         [TableNotes.Traffic, TableNotes.Heap, TableNotes.Healthy],
         [
-            FaultRows.Heap(plan, ways),
+            FaultRows.Heap(ways),
             FaultRows.WorkingSet(ways),
             FaultRows.Known(ways),
             FaultRows.Refused(ways),
@@ -32,7 +32,7 @@ internal static class DeadPeerTables
                 $"{FaultMeasures.CatchUp.TotalSeconds:0} s after it is back: probe interval, gate and a second."),
         ],
         [
-            FaultRows.Heap(plan, ways),
+            FaultRows.Heap(ways),
             Delivered(ways),
             Behind(ways),
             FaultRows.Known(ways),

@@ -9,7 +9,11 @@ namespace CretoAkka.Experiments.Tables;
 /// <summary>The rows and pass criteria that several experiments share.</summary>
 internal static class FaultRows
 {
-    /// <summary>The sender's maximum heap growth in a fault of 30 s. Scaled down for shorter faults.</summary>
+    /// <summary>The sender's maximum heap growth in a fault.</summary>
+    /// <remarks>
+    /// It does not depend on the length of the fault. The library keeps the unacknowledged window and the newest vote
+    /// of each key, each as an object and as bytes, and those fill up within the first seconds.
+    /// </remarks>
     public const double MaxHeapGrowth = 2_000_000;
 
     /// <summary>The minimum share of their baseline goodput that healthy links must keep.</summary>
@@ -19,15 +23,12 @@ internal static class FaultRows
     /// <remarks>The aim is 1.2. But by chance alone, plain Tell has measured between 0.92 and 1.64.</remarks>
     public const double MaxP99 = 2;
 
-    public static ResultRow Heap(FaultPlan plan, ThreeWays ways)
-    {
-        var most = MaxHeapGrowth * (plan.Fault / FaultPlan.Full.Fault);
-        return ways.Row("Sender's heap growth", m => ResultCell.Megabytes(m.HeapGrowth)) with
+    public static ResultRow Heap(ThreeWays ways) =>
+        ways.Row("Sender's heap growth", m => ResultCell.Megabytes(m.HeapGrowth)) with
         {
-            Bound = string.Create(CultureInfo.InvariantCulture, $"<= {most / 1_000_000:0.##} MB"),
-            Checks = [new(ways.Creto.HeapGrowth <= most, "the library needs more.")],
+            Bound = string.Create(CultureInfo.InvariantCulture, $"<= {MaxHeapGrowth / 1_000_000:0.##} MB"),
+            Checks = [new(ways.Creto.HeapGrowth <= MaxHeapGrowth, "the library needs more.")],
         };
-    }
 
     /// <summary>The growth of the sender's working set. This row has no pass criterion.</summary>
     public static ResultRow WorkingSet(ThreeWays ways) =>

@@ -24,7 +24,7 @@ internal static class LinkTables
             Title("All messages to a peer are lost, those from it arrive", plan),
             [TableNotes.Traffic, TableNotes.Heap, TableNotes.Healthy],
             [
-                FaultRows.Heap(plan, ways),
+                FaultRows.Heap(ways),
                 FaultRows.Known(ways),
                 FaultRows.Refused(ways),
                 missing with
@@ -45,7 +45,7 @@ internal static class LinkTables
         Title(what, plan),
         [TableNotes.Traffic, TableNotes.Heap, Late, TableNotes.Healthy],
         [
-            FaultRows.Heap(plan, ways),
+            FaultRows.Heap(ways),
             LateOnes(ways),
             FaultRows.Refused(ways),
             FaultRows.Missing(ways),
