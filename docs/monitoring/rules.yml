@@ -1,5 +1,8 @@
-# Recording rules and alerts of circuits. README.md says what the metrics mean, ../runbook.md what to do at each alert;
-# rules_test.yml holds a case in which each alert fires and one in which it does not.
+# Recording rules and alerts of circuits. ../monitoring.md says what the metrics mean, and ../runbook.md what to do at
+# each alert. rules_test.yml holds a case in which each alert fires and one in which it does not.
+#
+# A node that is cut off itself counts only for critical alerts, LinkCut, MessagesLost and CallLimitReached.
+# In the modes observe-only and off, no circuit opens, so only QuorumLost and QuorumAtRisk tell of dead members.
 groups:
   - name: circuit-breaker-records
     rules:

@@ -15,12 +15,19 @@ public static class ClusterSensor
     /// counts as a success or failure.
     /// </summary>
     /// <remarks>
+    /// <para>
     /// A node that the cluster has downed may only be hanging, so it stays a peer and member, and your consensus
     /// protocol must count it as failed. The downed node is removed only when it restarts and then leaves gracefully,
     /// when another node comes up under its name, or when this sensor is stopped and started again. A node that joins
     /// later never learns of the downed node, so its list of members differs from that of the older nodes. Because of
     /// this disagreement, the sensor logs a warning at startup if a downing provider is active. To remove downed
     /// nodes instead, set <see cref="ClusterSensorOptions.KeepsDownedMembers"/> to false.
+    /// </para>
+    /// <para>
+    /// A node that is only <c>WeaklyUp</c> takes over the name of an unreachable process. If it then dies, it keeps
+    /// that name until you down it, or until a newer process joins under that name. To roll back to an older process
+    /// that still runs, stop or down the younger one.
+    /// </para>
     /// </remarks>
     /// <param name="system">
     /// An actor system whose actor provider is <c>cluster</c>. Start one sensor for each instance of circuits.

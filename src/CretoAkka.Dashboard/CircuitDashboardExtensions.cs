@@ -36,6 +36,12 @@ public static class CircuitDashboardExtensions
     /// A host can have several pages, each with its own path. <c>/api/circuits</c> serves the first page. Each further
     /// page has its API below its own path, for example <c>/bulk/api/circuits</c>.
     /// </para>
+    /// <para>
+    /// In the JSON, a peer's <c>trouble</c> is null if nothing is wrong, and otherwise has <c>since</c>, <c>cause</c>,
+    /// <c>why</c>, <c>failedProbes</c> and <c>runbook</c>. <c>lately</c> covers the last minute. <c>silentFor</c> has
+    /// the seconds since the last answer of a peer that has stopped answering. <c>undelivered</c> is the sum of
+    /// <c>queued</c> and <c>outstanding</c>, and <c>via</c> names the carrier of a detour.
+    /// </para>
     /// </remarks>
     /// <example>
     /// <code>

@@ -27,6 +27,10 @@ namespace CretoAkka.Grpc;
 /// A bare <see cref="RpcException"/> or socket error from your own handlers or credentials looks like the peer's. Wrap
 /// it in another type.
 /// </para>
+/// <para>
+/// A call with <c>WaitForReady</c> is refused only by <c>max-concurrent-calls</c>, or if its peer is forced open or
+/// quarantined. Give such a call a deadline.
+/// </para>
 /// </remarks>
 /// <example>
 /// <code>

@@ -32,6 +32,11 @@ public static class CircuitBreakerHostingExtensions
     /// If a setting is wrong, the host fails to start with a <see cref="CretoConfigurationException"/> that holds one
     /// sentence for each problem.
     /// </para>
+    /// <para>
+    /// The host decides when the actor system stops, unless you write
+    /// <c>akka.coordinated-shutdown.run-by-clr-shutdown-hook</c> yourself. With <c>on</c>, Akka stops as soon as a
+    /// signal comes. With <c>off</c>, it waits for the host without a limit.
+    /// </para>
     /// </remarks>
     /// <example>
     /// <code>

@@ -17,6 +17,10 @@ namespace CretoAkka.Http;
 /// If you build the chain by hand, put this handler after any that sends requests of its own, or their failures count
 /// for the peer. Its health checks then pass only the handlers after it.
 /// </para>
+/// <para>
+/// Requests pass without a circuit while their host starts, after the actor system has terminated, and if their peer
+/// does not fit into <c>max-peers</c>. An error of a host to which the peer redirects does not count against the peer.
+/// </para>
 /// </remarks>
 /// <example>
 /// <code>

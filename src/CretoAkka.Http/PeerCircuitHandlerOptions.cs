@@ -69,8 +69,16 @@ public sealed class PeerCircuitHandlerOptions
     /// not get this check.
     /// </summary>
     /// <remarks>
+    /// <para>
     /// A check also fails if it times out or its connection fails. Any other exception says nothing about the peer.
     /// While this node has members but reaches no quorum, any response passes.
+    /// </para>
+    /// <para>
+    /// A check uses the client that last called the peer. Allow three round trips in <c>session.min-timeout</c>, and at
+    /// least two connections in <c>MaxConnectionsPerServer</c>. A handler that copies requests must copy their
+    /// <c>Options</c>, or a check counts as a request. Use checks if all your requests have bodies of tens of KB: a
+    /// dead peer behind a TCP forwarder looks like a healthy peer that rejects them.
+    /// </para>
     /// </remarks>
     public string? HealthCheckPath { get; set; }
 

@@ -77,6 +77,12 @@ public sealed class PrometheusCircuitMetrics : ICircuitMetrics, IDisposable
     }
 
     /// <summary>Creates an export of all metrics to a registry.</summary>
+    /// <remarks>
+    /// <para>
+    /// prometheus-net also exports every .NET meter. This method excludes the circuits' own meter, so call it before
+    /// the first scrape.
+    /// </para>
+    /// </remarks>
     /// <param name="registry">
     /// The registry to export to. A registry can have only one export at a time, so give each actor system in a process
     /// its own registry.

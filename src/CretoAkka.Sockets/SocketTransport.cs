@@ -18,6 +18,20 @@ namespace CretoAkka.Sockets;
 /// <c>akka.remote.dot-netty.tcp.transport-class</c> to
 /// <c>"CretoAkka.Sockets.SocketTransport, CretoAkka.Sockets"</c>. Thread-safe.
 /// </summary>
+/// <remarks>
+/// <para>
+/// <c>batching</c>, the worker pools, <c>enable-pooling</c>, the water marks of the write buffer and
+/// <c>log-transport</c> have no effect. <c>transport-protocol = udp</c> and <c>enable-backwards-compatibility = on</c>
+/// are refused. A certificate store or a folder works only through a <c>DotNettySslSetup</c>. Two nodes cannot listen
+/// on one port, unless you write <c>tcp-reuse-addr = on</c>.
+/// </para>
+/// <para>
+/// The transport dials every address of a host name in turn, and a silent address delays the next by 0.5 s. A TLS
+/// handshake must finish within <c>connection-timeout</c>. If more than 256 incoming handshakes are unfinished, the
+/// host with the most loses its oldest. A closing connection sends its remaining frames for up to
+/// <c>akka.remote.flush-wait-on-shutdown</c>.
+/// </para>
+/// </remarks>
 [SuppressMessage("Design", "CA1001", Justification = "Akka calls Shutdown, and the token source has no timer.")]
 public sealed class SocketTransport : Transport
 {

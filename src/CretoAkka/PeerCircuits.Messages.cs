@@ -177,8 +177,21 @@ public sealed partial class PeerCircuits
     /// or connections of its own.
     /// </summary>
     /// <remarks>
+    /// <para>
     /// Takes effect from this call on, so a message that arrives earlier cannot be read. To register types before any
     /// message arrives, use <see cref="PeerCircuitsSetup"/> or the setting <c>creto.session.messages</c>.
+    /// </para>
+    /// <para>
+    /// A data class keeps its state in auto-properties or public fields that are all serialized, and is neither
+    /// disposable nor finalizable. It may also have private fields, if its constructors and setters only store them.
+    /// The library checks that by reading the compiled code. A tool that measures test coverage inserts calls into that
+    /// code, so the class then needs <c>RegisterMessage&lt;T&gt;()</c>.
+    /// </para>
+    /// <para>
+    /// A class without state that has a static <c>Instance</c> arrives as the receiver's singleton. An
+    /// <c>ImmutableArray</c> that the sender's version of a message lacks is <c>default</c>. A serializer does not
+    /// apply to a list of its messages, so send Protobuf messages one by one, or inside another Protobuf message.
+    /// </para>
     /// </remarks>
     /// <param name="assembly">The assembly that declares the records.</param>
     /// <exception cref="ArgumentNullException">The assembly is null.</exception>

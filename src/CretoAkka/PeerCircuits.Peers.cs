@@ -95,6 +95,12 @@ public sealed partial class PeerCircuits
     /// Whether a circuit that is half-open closes only on reported successes. If false, a message also counts as a
     /// success if no failure is reported within the timeout.
     /// </param>
+    /// <remarks>
+    /// <para>
+    /// The library cannot measure a message that it does not serialize, so the queue's limits count the <c>Size</c> in
+    /// its traits. If the actor stops, messages wait in the queue until you add the peer again with a new actor.
+    /// </para>
+    /// </remarks>
     public void AddPeer(PeerId peer, IActorRef target, bool onlyReportsCount)
     {
         ArgumentNullException.ThrowIfNull(target);
@@ -193,8 +199,14 @@ public sealed partial class PeerCircuits
 
     /// <summary>Selects the peers that can replace a failed one, healthiest first.</summary>
     /// <remarks>
+    /// <para>
     /// After the healthy peers come those whose circuit only a call can close, if it would admit one now. Suspected
     /// peers follow only if no candidate is healthy, and never one that is proven faulty.
+    /// </para>
+    /// <para>
+    /// Healthy peers are sorted by their success rate, latency and last answer. The latency is that of recent calls and
+    /// Asks, or else that of acknowledgements. So a peer that only gets long polls by <c>Ask</c> looks slow.
+    /// </para>
     /// </remarks>
     /// <param name="failed">The peer to replace. It is never selected.</param>
     /// <param name="candidates">The peers to choose from. Unknown peers and this node are left out.</param>

@@ -6,19 +6,22 @@ internal static class Pages
     private const string Mark = "```";
 
     /// <summary>The paths of all pages, relative to the root of the repository.</summary>
-    public static IEnumerable<string> All => ["README.md", "CHANGELOG.md", .. WorkingCopy.FilesIn("docs", ".md")];
+    public static IEnumerable<string> All =>
+    [
+        "README.md", "CHANGELOG.md",
+        .. ((string[])["docs", "hocon", "src", "tests"]).SelectMany(folder => WorkingCopy.FilesIn(folder, ".md")),
+    ];
 
     /// <summary>Returns the code blocks of all pages that are in one of these languages.</summary>
     public static IEnumerable<Fence> FencesIn(params string[] languages) =>
-        All.SelectMany(page => Fences(page, WorkingCopy.Read(page)))
-            .Where(fence => languages.Contains(fence.Language, StringComparer.Ordinal));
+        All.SelectMany(FencesOf).Where(fence => languages.Contains(fence.Language, StringComparer.Ordinal));
 
     /// <summary>Returns the code blocks of one page, in order.</summary>
-    public static IEnumerable<Fence> Fences(string page, string markdown)
+    public static IEnumerable<Fence> FencesOf(string page)
     {
         List<string>? inside = null;
         var language = "";
-        foreach (var (number, line) in markdown.Split('\n').Index())
+        foreach (var (number, line) in WorkingCopy.Read(page).Split('\n').Index())
         {
             if (!line.StartsWith(Mark, StringComparison.Ordinal))
                 inside?.Add(line);

@@ -590,6 +590,14 @@ public sealed record DashboardSettings
 /// Where quarantines and open circuits are stored, so that they survive a restart. Requires the package
 /// CretoAkka.Persistence. Section <c>creto.memory</c>. Immutable.
 /// </summary>
+/// <remarks>
+/// <para>
+/// If the store does not answer in time, the circuits start without it, and the stored state is applied once it is
+/// loaded. A damaged snapshot is kept under the persistence id <c>&lt;node&gt;/creto-memory/damaged</c>, and the newest
+/// good one is restored. A snapshot of a later version is left untouched, and nothing is stored. A failed save is tried
+/// again after 0.5 s, then at doubling intervals of up to 30 s, and at a coordinated shutdown.
+/// </para>
+/// </remarks>
 public sealed record MemorySettings
 {
     /// <summary>Nothing is stored.</summary>

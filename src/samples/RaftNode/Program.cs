@@ -4,7 +4,7 @@
 //   dotnet run -c Release --project src/samples/RaftNode -- --port 5001
 //
 // GET /status says whether a node leads. PUT /keys/NAME writes there, and GET /keys/NAME reads on any node.
-// --circuits false runs the same node without CretoAkka. docs/raft.md compares the two.
+// --circuits false runs the same node without CretoAkka.
 
 using System.Buffers;
 using System.Collections.Concurrent;

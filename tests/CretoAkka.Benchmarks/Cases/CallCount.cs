@@ -15,7 +15,7 @@ internal sealed class CallCount(PeerCircuits circuits)
 
     /// <summary>Describes the first circuit whose statistics differ from the recorded calls, or returns null.</summary>
     /// <param name="mayPause">
-    /// Whether the process may have paused. Calls that ran during a pause count as neutral (D20).
+    /// Whether the process may have paused. Calls that ran during a pause count as neutral.
     /// </param>
     public string? Difference(bool mayPause = true)
     {

@@ -3,7 +3,7 @@ using CsCheck;
 
 namespace CretoAkka.Core.Tests.Circuits;
 
-[Trait("Decision", "D4")]
+[Trait("Rule", "open-period")]
 public class BackoffPolicyTests
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);

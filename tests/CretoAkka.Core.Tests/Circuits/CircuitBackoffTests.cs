@@ -2,7 +2,7 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Core.Tests.Circuits;
 
-[Trait("Decision", "D4")]
+[Trait("Rule", "open-period")]
 public class CircuitBackoffTests
 {
     private static readonly TimeSpan Base = TimeSpan.FromSeconds(30);
@@ -61,7 +61,7 @@ public class CircuitBackoffTests
     }
 
     [Fact]
-    [Trait("Decision", "D5")]
+    [Trait("Rule", "probes")]
     public void A_half_open_circuit_that_expires_without_a_failed_probe_reopens_for_the_same_period()
     {
         var play = Doubling().Opened();
@@ -81,7 +81,7 @@ public class CircuitBackoffTests
     }
 
     [Fact]
-    [Trait("Decision", "D5")]
+    [Trait("Rule", "probes")]
     public void A_half_open_circuit_that_expires_after_ForceOpen_does_not_increase_the_back_off()
     {
         var play = Doubling();

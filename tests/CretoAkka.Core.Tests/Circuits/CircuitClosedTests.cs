@@ -16,7 +16,7 @@ public class CircuitClosedTests
     }
 
     [Fact]
-    [Trait("Decision", "D7")]
+    [Trait("Rule", "trips")]
     public void The_fifth_consecutive_failure_opens_the_circuit_and_the_fourth_does_not()
     {
         var play = new Played().Fails(4);
@@ -29,7 +29,7 @@ public class CircuitClosedTests
     }
 
     [Fact]
-    [Trait("Decision", "D7")]
+    [Trait("Rule", "trips")]
     public void A_success_resets_the_count_of_consecutive_failures()
     {
         var play = new Played().Fails(4);
@@ -41,7 +41,7 @@ public class CircuitClosedTests
     }
 
     [Fact]
-    [Trait("Decision", "D7")]
+    [Trait("Rule", "trips")]
     public void Sessions_and_calls_count_their_consecutive_failures_separately()
     {
         var play = new Played().Fails(4);
@@ -56,7 +56,7 @@ public class CircuitClosedTests
     }
 
     [Fact]
-    [Trait("Decision", "D15")]
+    [Trait("Rule", "queues")]
     public void Failed_bulk_messages_are_counted_but_do_not_open_the_circuit()
     {
         var play = new Played().Fails(4);
@@ -71,7 +71,7 @@ public class CircuitClosedTests
     }
 
     [Fact]
-    [Trait("Decision", "D7")]
+    [Trait("Rule", "trips")]
     public void A_high_failure_rate_opens_the_circuit_even_with_few_consecutive_failures()
     {
         var play = new Played();
@@ -82,7 +82,7 @@ public class CircuitClosedTests
     }
 
     [Fact]
-    [Trait("Decision", "D7")]
+    [Trait("Rule", "trips")]
     public void A_peer_that_succeeds_just_before_each_threshold_trips_by_the_failure_rate()
     {
         var play = new Played();
@@ -105,7 +105,7 @@ public class CircuitClosedTests
     }
 
     [Fact]
-    [Trait("Decision", "D7")]
+    [Trait("Rule", "trips")]
     public void Neither_a_success_nor_elapsed_time_opens_the_circuit()
     {
         var play = new Played().Fails(4);
@@ -118,7 +118,7 @@ public class CircuitClosedTests
     }
 
     [Fact]
-    [Trait("Decision", "D3")]
+    [Trait("Rule", "outcomes")]
     public void A_neutral_outcome_does_not_change_the_count_of_consecutive_failures()
     {
         var play = new Played().Fails(4);
@@ -130,7 +130,7 @@ public class CircuitClosedTests
     }
 
     [Fact]
-    [Trait("Decision", "D2")]
+    [Trait("Rule", "permits")]
     public void A_renewal_makes_earlier_outcomes_stale_but_keeps_the_failure_count()
     {
         var play = new Played().Fails(4);
@@ -151,7 +151,7 @@ public class CircuitClosedTests
             .Extend(OutcomeSource.Calls).Extend(OutcomeSource.Session));
 
     [Fact]
-    [Trait("Decision", "D7")]
+    [Trait("Rule", "trips")]
     public void A_failure_that_exceeds_the_failure_rate_opens_the_circuit()
     {
         var play = new Played();

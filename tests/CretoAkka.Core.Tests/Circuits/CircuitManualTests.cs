@@ -2,7 +2,7 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Core.Tests.Circuits;
 
-[Trait("Decision", "D10")]
+[Trait("Rule", "modes")]
 public class CircuitManualTests
 {
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
@@ -61,7 +61,7 @@ public class CircuitManualTests
     }
 
     [Fact]
-    [Trait("Decision", "D2")]
+    [Trait("Rule", "permits")]
     public void Forcing_a_circuit_and_ending_the_forced_mode_both_make_its_permits_stale()
     {
         var play = new Played();

@@ -3,7 +3,7 @@ using CretoAkka.Core.Circuits;
 namespace CretoAkka.Core.Tests.Circuits;
 
 /// <summary>The state of a circuit that is persisted across process restarts.</summary>
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public class CircuitMemoryTests
 {
     private static readonly CircuitPolicy Policy = CircuitPolicy.Default;

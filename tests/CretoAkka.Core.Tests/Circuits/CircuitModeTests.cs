@@ -2,7 +2,7 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Core.Tests.Circuits;
 
-[Trait("Decision", "D10")]
+[Trait("Rule", "modes")]
 public class CircuitModeTests
 {
     private static Played In(CircuitMode mode) => new(new CircuitPolicy { FailureThreshold = 3, Mode = mode });
@@ -94,7 +94,7 @@ public class CircuitModeTests
     }
 
     [Fact]
-    [Trait("Decision", "D2")]
+    [Trait("Rule", "permits")]
     public void Only_an_actual_change_of_mode_begins_a_new_generation()
     {
         var play = new Played();

@@ -3,16 +3,15 @@ using CsCheck;
 
 namespace CretoAkka.Core.Tests.Circuits;
 
-[Trait("Decision", "D1")]
-[Trait("Decision", "D2")]
-[Trait("Decision", "D3")]
-[Trait("Decision", "D4")]
-[Trait("Decision", "D5")]
-[Trait("Decision", "D6")]
-[Trait("Decision", "D7")]
-[Trait("Decision", "D8")]
-[Trait("Decision", "D10")]
-[Trait("Decision", "D13")]
+[Trait("Rule", "probes")]
+[Trait("Rule", "permits")]
+[Trait("Rule", "outcomes")]
+[Trait("Rule", "open-period")]
+[Trait("Rule", "refusals")]
+[Trait("Rule", "trips")]
+[Trait("Rule", "reports")]
+[Trait("Rule", "modes")]
+[Trait("Rule", "isolation-budget")]
 public class CircuitProperties
 {
     private static readonly int Histories = RandomRuns.Of(5_000);

@@ -2,7 +2,7 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Core.Tests.Circuits;
 
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public class CircuitRecallTests
 {
     private static readonly CircuitPolicy Policy = new() { FailureThreshold = 2 };

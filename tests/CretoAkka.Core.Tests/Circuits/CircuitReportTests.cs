@@ -2,7 +2,7 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Core.Tests.Circuits;
 
-[Trait("Decision", "D8")]
+[Trait("Rule", "reports")]
 public class CircuitReportTests
 {
     [Fact]

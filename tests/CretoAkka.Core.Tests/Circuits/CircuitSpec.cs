@@ -62,51 +62,51 @@ internal static class CircuitSpec
     /// <summary>The faults of <see cref="WithFaults"/>, and the requirement that catches each.</summary>
     public static readonly IReadOnlyDictionary<string, string> CaughtBy = new Dictionary<string, string>
     {
-        ["one probe too many"] = "D1-BOUND",
-        ["probes counted per period"] = "D1-ROOM",
-        ["a late failure re-opens"] = "D2-STALE",
-        ["a change keeps its generation"] = "D2-GENERATION",
-        ["an unpermitted success closes"] = "D2-UNPERMITTED",
-        ["neutral counts as success"] = "D3-NEUTRAL",
-        ["a rejection prolongs open"] = "D4-REJECTION",
-        ["open for ever"] = "D4-TIMEOUT",
-        ["open for a unit less"] = "D4-EARLY",
-        ["a ping ends a forced open"] = "D4-ANSWER",
-        ["a failed probe is forgiven"] = "D5-FAILURE",
-        ["a hung probe wedges"] = "D5-ENDS",
-        ["each probe moves the deadline"] = "D5-FIRST",
-        ["idle half-open flaps"] = "D5-IDLE",
-        ["one failure more before the trip"] = "D7-TRIPS",
-        ["one failure fewer before the trip"] = "D7-EARLY",
-        ["the rate is ignored"] = "D7-RATE",
-        ["a success keeps the run"] = "D7-RUN",
-        ["a success opens"] = "D7-SUCCESS",
-        ["the clock opens"] = "D7-CLOCK",
-        ["a reported success closes"] = "D8-SUCCESS",
-        ["a late success counts"] = "D8-LATE",
-        ["a fresh success proves nothing"] = "D8-PROOF",
-        ["an old report re-opens"] = "D8-OLD",
-        ["a fresh report is stale"] = "D8-FRESH",
-        ["a report prolongs open"] = "D8-OPEN",
-        ["forced closed trips"] = "D10-HOLDS",
-        ["a timed ForceOpen ends closed"] = "D10-TIMED-OPEN",
-        ["a timed ForceClose ends half-open"] = "D10-TIMED-CLOSE",
-        ["Reset keeps the position"] = "D10-RESET",
-        ["Reset ends quarantine"] = "D10-QUARANTINE",
-        ["ForceClose is not refused"] = "D10-REFUSED",
-        ["observed trips are silent"] = "D10-OBSERVE",
-        ["Off counts"] = "D10-OFF",
-        ["ObserveOnly opens"] = "D10-POSITION",
-        ["suspicion outlives a trip"] = "D13-CLOSED",
-        ["a declined trip is taken"] = "D13-DECLINED",
-        ["a declined trip is silent"] = "D13-SUSPECTED",
-        ["a declined force holds"] = "D13-FORCE",
-        ["declined evidence is forgotten"] = "D13-EVIDENCE",
-        ["an evicted peer is trusted"] = "D13-EVICTED",
-        ["a forced peer gives way"] = "D13-KEPT",
-        ["a trip of ours stands"] = "D13-RECONSIDER",
-        ["a last resort is refused"] = "D13-LAST-RESORT",
-        ["trust begins a generation of failures"] = "D13-TRUST",
+        ["one probe too many"] = "probes/bound",
+        ["probes counted per period"] = "probes/room",
+        ["a late failure re-opens"] = "permits/stale",
+        ["a change keeps its generation"] = "permits/generation",
+        ["an unpermitted success closes"] = "permits/unpermitted",
+        ["neutral counts as success"] = "outcomes/neutral",
+        ["a rejection prolongs open"] = "open-period/rejection",
+        ["open for ever"] = "open-period/timeout",
+        ["open for a unit less"] = "open-period/early",
+        ["a ping ends a forced open"] = "open-period/answer",
+        ["a failed probe is forgiven"] = "probes/failure",
+        ["a hung probe wedges"] = "probes/ends",
+        ["each probe moves the deadline"] = "probes/first",
+        ["idle half-open flaps"] = "probes/idle",
+        ["one failure more before the trip"] = "trips/trips",
+        ["one failure fewer before the trip"] = "trips/early",
+        ["the rate is ignored"] = "trips/rate",
+        ["a success keeps the run"] = "trips/run",
+        ["a success opens"] = "trips/success",
+        ["the clock opens"] = "trips/clock",
+        ["a reported success closes"] = "reports/success",
+        ["a late success counts"] = "reports/late",
+        ["a fresh success proves nothing"] = "reports/proof",
+        ["an old report re-opens"] = "reports/old",
+        ["a fresh report is stale"] = "reports/fresh",
+        ["a report prolongs open"] = "reports/open",
+        ["forced closed trips"] = "modes/holds",
+        ["a timed ForceOpen ends closed"] = "modes/timed-open",
+        ["a timed ForceClose ends half-open"] = "modes/timed-close",
+        ["Reset keeps the position"] = "modes/reset",
+        ["Reset ends quarantine"] = "modes/quarantine",
+        ["ForceClose is not refused"] = "modes/refused",
+        ["observed trips are silent"] = "modes/observe",
+        ["Off counts"] = "modes/off",
+        ["ObserveOnly opens"] = "modes/position",
+        ["suspicion outlives a trip"] = "isolation-budget/closed",
+        ["a declined trip is taken"] = "isolation-budget/declined",
+        ["a declined trip is silent"] = "isolation-budget/suspected",
+        ["a declined force holds"] = "isolation-budget/force",
+        ["declined evidence is forgotten"] = "isolation-budget/evidence",
+        ["an evicted peer is trusted"] = "isolation-budget/evicted",
+        ["a forced peer gives way"] = "isolation-budget/kept",
+        ["a trip of ours stands"] = "isolation-budget/reconsider",
+        ["a last resort is refused"] = "isolation-budget/last-resort",
+        ["trust begins a generation of failures"] = "isolation-budget/trust",
     };
 
     /// <summary>The specification with a fault planted for each requirement.</summary>
@@ -234,115 +234,120 @@ internal static class CircuitSpec
         Budget(Operators(Reports(Trips(Times(Permits(spec, numbers), numbers), numbers)), numbers), numbers);
 
     private static Spec<SpecState> Permits(Spec<SpecState> spec, SpecNumbers numbers) => spec
-        .Invariant("D1-BOUND", "No more probes are in flight than half-open-max-calls.",
+        .Invariant("probes/bound", "No more probes are in flight than half-open-max-calls.",
             s => s.Out >= 0 && s.Out <= numbers.Policy.HalfOpenMaxCalls)
-        .Rule("D1-ROOM", "A probe that ended makes room for the next.", "Admit",
+        .Rule("probes/room", "A probe that ended makes room for the next.", "Admit",
             (b, a) => b.At == HalfOpen && b.Out < numbers.Policy.HalfOpenMaxCalls,
             (b, a) => a.Reply == CircuitReply.Admitted && a.Out == b.Out + 1)
-        .Reachable("D1-CLOSES", "Enough probes can succeed, however few may be in flight.",
+        .Reachable("probes/closes", "Enough probes can succeed, however few may be in flight.",
             s => s.Is(Closed) && s.Cause == TransitionCause.ProbesSucceeded)
-        .Rule("D2-STALE", "An outcome whose generation has passed changes nothing.", "Late",
+        .Rule("permits/stale", "An outcome whose generation has passed changes nothing.", "Late",
             (b, a) => a.Same(b) && a.Reply == CircuitReply.Stale)
-        .Rule("D2-UNPERMITTED", "Nor does one that nobody can hold a permit for.", "Unpermitted",
+        .Rule("permits/unpermitted", "Nor does one that nobody can hold a permit for.", "Unpermitted",
             (b, a) => a.Same(b) && a.Reply == CircuitReply.Stale)
-        .Rule("D2-GENERATION", "A generation begins at every change of state or mode.",
+        .Rule("permits/generation", "A generation begins at every change of state or mode.",
             (b, a) => a.At != b.At || a.Mode != b.Mode,
             (b, a) => a.Renewed)
-        .Rule("D3-NEUTRAL", "Neutral returns the permit and changes nothing else.", "Ignore",
+        .Rule("outcomes/neutral", "Neutral returns the permit and changes nothing else.", "Ignore",
             (b, a) => a.Same(b.At == HalfOpen ? b with { Out = b.Out - 1 } : b));
 
     private static Spec<SpecState> Times(Spec<SpecState> spec, SpecNumbers numbers) => spec
-        .Response("D4-TIMEOUT", "Open becomes half-open within the timeout, without traffic.",
+        .Response("open-period/timeout", "Open becomes half-open within the timeout, without traffic.",
             (b, a) => a.Is(Open) && !b.Is(Open), (b, a) => !a.Is(Open), numbers.Timeout, null, "Tick")
-        .Never("D4-EARLY", "Time alone does not end it earlier.", "Tick",
+        .Never("open-period/early", "Time alone does not end it earlier.", "Tick",
             (b, a) => b.Is(Open) && a.At == HalfOpen && b.Age + 1 < numbers.Timeout)
-        .Rule("D4-REJECTION", "A rejection does not move that moment.", "Admit",
+        .Rule("open-period/rejection", "A rejection does not move that moment.", "Admit",
             (b, a) => b.At == Open, (b, a) => a.Same(b) && a.Reply == CircuitReply.Rejected)
-        .Rule("D4-ANSWER", "An answered ping takes it earlier, a forced one not.", "Answer",
+        .Rule("open-period/answer", "An answered ping takes it earlier, a forced one not.", "Answer",
             (b, a) => b.At == Open, (b, a) => a.At == (b.Mode == CircuitMode.Automatic ? HalfOpen : Open))
-        .Rule("D5-FAILURE", "A failed probe re-opens for a full period.", "Fail",
+        .Rule("probes/failure", "A failed probe re-opens for a full period.", "Fail",
             (b, a) => b.At == HalfOpen, (b, a) => a.Is(Open) && a.Left == numbers.Timeout)
-        .Response("D5-ENDS", "Half-open ends within its bound of its first probe.",
+        .Response("probes/ends", "Half-open ends within its bound of its first probe.",
             (b, a) => a.At == HalfOpen && a.Left > 0 && (b.At != HalfOpen || b.Left == 0),
             (b, a) => a.At != HalfOpen, numbers.Bound, null, "Tick")
-        .Rule("D5-FIRST", "A later probe does not move the deadline.", "Admit",
+        .Rule("probes/first", "A later probe does not move the deadline.", "Admit",
             (b, a) => b.At == HalfOpen && b.Left > 0, (b, a) => a.Left == b.Left)
-        .Never("D5-IDLE", "Without a probe half-open has no end.", "Tick",
+        .Never("probes/idle", "Without a probe half-open has no end.", "Tick",
             (b, a) => b.At == HalfOpen && b.Left == 0 && a.At != HalfOpen);
 
     private static Spec<SpecState> Trips(Spec<SpecState> spec, SpecNumbers numbers) => spec
-        .Rule("D7-TRIPS", "As many failures in a row as the threshold open the circuit.", "Fail",
+        .Rule("trips/trips", "As many failures in a row as the threshold open the circuit.", "Fail",
             (b, a) => b.Is(Closed) && b.Run + 1 == numbers.Policy.FailureThreshold,
             (b, a) => a.Is(Open) && a.Cause == TransitionCause.ConsecutiveFailures)
-        .Never("D7-EARLY", "Fewer do not.", "Fail",
+        .Never("trips/early", "Fewer do not.", "Fail",
             (b, a) => b.Is(Closed) && b.Run + 1 < numbers.Policy.FailureThreshold && a.At != Closed)
-        .Rule("D7-RATE", "A failure rate past its bound opens, however short the run.", "FailOverRate",
+        .Rule("trips/rate", "A failure rate past its bound opens, however short the run.", "FailOverRate",
             (b, a) => b.Is(Closed), (b, a) => a.Is(Open))
-        .Rule("D7-RUN", "A success ends the run.", "Succeed", (b, a) => b.At == Closed, (b, a) => a.Run == 0)
-        .Never("D7-SUCCESS", "A success never opens.", "Succeed", (b, a) => a.At == Open)
-        .Never("D7-CLOCK", "Nor does the clock open what is closed.", "Tick", (b, a) => b.At == Closed && a.At == Open);
+        .Rule("trips/run", "A success ends the run.", "Succeed", (b, a) => b.At == Closed, (b, a) => a.Run == 0)
+        .Never("trips/success", "A success never opens.", "Succeed", (b, a) => a.At == Open)
+        .Never("trips/clock",
+            "Nor does the clock open what is closed.", "Tick", (b, a) => b.At == Closed && a.At == Open);
 
     private static Spec<SpecState> Reports(Spec<SpecState> spec) => spec
-        .Never("D8-SUCCESS", "A reported success of earlier work changes no state.", "ReportOldSuccess",
+        .Never("reports/success", "A reported success of earlier work changes no state.", "ReportOldSuccess",
             (b, a) => a.At != b.At)
-        .Rule("D8-PROOF", "One of something started in this generation counts like a probe's.", "ReportFreshSuccess",
+        .Rule("reports/proof",
+            "One of something started in this generation counts like a probe's.", "ReportFreshSuccess",
             (b, a) => b.At == HalfOpen, (b, a) => a.At == Closed || a.Good == b.Good + 1)
-        .Rule("D8-LATE", "One of something older is stale.", "ReportOldSuccess",
+        .Rule("reports/late", "One of something older is stale.", "ReportOldSuccess",
             (b, a) => b.At == HalfOpen, (b, a) => a.Same(b) && a.Reply == CircuitReply.Stale)
-        .Rule("D8-OLD", "In half-open a failure of something older is stale.", "ReportOldFailure",
+        .Rule("reports/old", "In half-open a failure of something older is stale.", "ReportOldFailure",
             (b, a) => b.At == HalfOpen, (b, a) => a.Same(b) && a.Reply == CircuitReply.Stale)
-        .Rule("D8-FRESH", "One of something started in this generation re-opens.", "ReportFailure",
+        .Rule("reports/fresh", "One of something started in this generation re-opens.", "ReportFailure",
             (b, a) => b.At == HalfOpen, (b, a) => a.Is(Open))
-        .Rule("D8-OPEN", "In open it is only counted.", "ReportFailure",
+        .Rule("reports/open", "In open it is only counted.", "ReportFailure",
             (b, a) => b.At == Open, (b, a) => a.Same(b) && a.Reply == CircuitReply.Recorded);
 
     private static Spec<SpecState> Budget(Spec<SpecState> spec, SpecNumbers numbers) => spec
-        .Invariant("D13-CLOSED", "Only what is closed by itself is suspected.", s => !s.Suspected || s.Is(Closed))
-        .Never("D13-DECLINED", "A failure that may not open does not.", "FailDeclined",
+        .Invariant("isolation-budget/closed",
+            "Only what is closed by itself is suspected.", s => !s.Suspected || s.Is(Closed))
+        .Never("isolation-budget/declined", "A failure that may not open does not.", "FailDeclined",
             (b, a) => b.At == Closed && a.At != Closed)
-        .Rule("D13-SUSPECTED", "Instead the peer is suspected, the trip announced, and counting starts anew.",
+        .Rule("isolation-budget/suspected",
+            "Instead the peer is suspected, the trip announced, and counting starts anew.",
             "FailDeclined", (b, a) => b.Is(Closed) && b.Run + 1 == numbers.Policy.FailureThreshold,
             (b, a) => a.Suspected && a.Announced && a.Run == 0)
-        .Rule("D13-FORCE", "An operator who may not cut off the peer changes nothing.", "DeclineForce",
+        .Rule("isolation-budget/force", "An operator who may not cut off the peer changes nothing.", "DeclineForce",
             (b, a) => a.Same(b) && a.Reply == CircuitReply.Declined)
-        .Rule("D13-EVIDENCE", "Evidence that may not cut off the peer is suspicion.", "DeclineQuarantine",
+        .Rule("isolation-budget/evidence", "Evidence that may not cut off the peer is suspicion.", "DeclineQuarantine",
             (b, a) => a.At == Closed && a.Mode == b.Mode && a.Suspected == b.Is(Closed))
-        .Rule("D13-EVICTED", "Whoever gives way is closed and suspected.", "Evict",
+        .Rule("isolation-budget/evicted", "Whoever gives way is closed and suspected.", "Evict",
             (b, a) => b.Mode == CircuitMode.Automatic && b.At != Closed, (b, a) => a.Is(Closed) && a.Suspected)
-        .Rule("D13-KEPT", "What an operator or evidence cut off does not give way.", "Evict",
+        .Rule("isolation-budget/kept", "What an operator or evidence cut off does not give way.", "Evict",
             (b, a) => b.Mode is CircuitMode.ForcedOpen or CircuitMode.Quarantined, (b, a) => a.Same(b))
-        .Rule("D13-RECONSIDER", "What opened while we were cut off ourselves may prove itself at once.", "Reconsider",
+        .Rule("isolation-budget/reconsider",
+            "What opened while we were cut off ourselves may prove itself at once.", "Reconsider",
             (b, a) => b.At == Open, (b, a) => a.At == (b.Mode == CircuitMode.Automatic ? HalfOpen : Open))
-        .Rule("D13-LAST-RESORT", "Only a circuit that opened by itself is a last resort.", "LastResort",
+        .Rule("isolation-budget/last-resort", "Only a circuit that opened by itself is a last resort.", "LastResort",
             (b, a) => b.At == Open, (b, a) => a.At == (b.Mode == CircuitMode.Automatic ? HalfOpen : Open))
-        .Rule("D13-TRUST", "Trust ends suspicion and nothing else.", "Trust",
+        .Rule("isolation-budget/trust", "Trust ends suspicion and nothing else.", "Trust",
             (b, a) => a.Same(b with { Suspected = false }));
 
     private static Spec<SpecState> Operators(Spec<SpecState> spec, SpecNumbers numbers) => spec
-        .Invariant("D10-POSITION", "Each mode but Automatic has one position.", s => s.Mode switch
+        .Invariant("modes/position", "Each mode but Automatic has one position.", s => s.Mode switch
         {
             CircuitMode.Automatic => true,
             CircuitMode.ForcedOpen or CircuitMode.Quarantined => s.At == Open,
             _ => s.At == Closed,
         })
-        .Rule("D10-HOLDS", "Neither traffic nor reports end a forced mode.", (b, a) =>
+        .Rule("modes/holds", "Neither traffic nor reports end a forced mode.", (b, a) =>
             b.Mode is not (CircuitMode.ForcedOpen or CircuitMode.ForcedClosed) || a.Mode == b.Mode
             || a.Cause is TransitionCause.ForceExpired or TransitionCause.ForcedOpen or TransitionCause.ForcedClosed
                 or TransitionCause.Reset or TransitionCause.Evidence)
-        .Rule("D10-TIMED-OPEN", "A timed ForceOpen ends in half-open.", "Tick",
+        .Rule("modes/timed-open", "A timed ForceOpen ends in half-open.", "Tick",
             (b, a) => b.Mode == CircuitMode.ForcedOpen && b.Configured == CircuitMode.Automatic && a.Mode != b.Mode,
             (b, a) => a.Is(HalfOpen))
-        .Rule("D10-TIMED-CLOSE", "A timed ForceClose ends in closed.", "Tick",
+        .Rule("modes/timed-close", "A timed ForceClose ends in closed.", "Tick",
             (b, a) => b.Mode == CircuitMode.ForcedClosed && a.Mode != b.Mode, (b, a) => a.Is(Closed, b.Configured))
-        .Rule("D10-RESET", "Reset returns to closed and releases a forced mode.", "Reset",
+        .Rule("modes/reset", "Reset returns to closed and releases a forced mode.", "Reset",
             (b, a) => b.Mode != CircuitMode.Quarantined, (b, a) => a.Is(Closed, b.Configured) && a.Run == 0)
-        .Rule("D10-QUARANTINE", "Quarantine ends only when it is released.",
+        .Rule("modes/quarantine", "Quarantine ends only when it is released.",
             (b, a) => b.Mode != CircuitMode.Quarantined || a.Mode == CircuitMode.Quarantined
                 || a.Cause == TransitionCause.QuarantineReleased)
-        .Rule("D10-REFUSED", "ForceClose is refused there.", "ForceClose",
+        .Rule("modes/refused", "ForceClose is refused there.", "ForceClose",
             (b, a) => b.Mode == CircuitMode.Quarantined, (b, a) => a.Reply == CircuitReply.Refused)
-        .Rule("D10-OBSERVE", "ObserveOnly announces the trip that would have been, unless it would be open.", "Fail",
+        .Rule("modes/observe", "ObserveOnly announces the trip that would have been, unless it would be open.", "Fail",
             (b, a) => b.Mode == CircuitMode.ObserveOnly,
             (b, a) => a.Announced == (b.Would == 0 && b.Run + 1 == numbers.Policy.FailureThreshold))
-        .Rule("D10-OFF", "Off counts nothing.", "Fail", (b, a) => b.Mode == CircuitMode.Off, (b, a) => a.Same(b));
+        .Rule("modes/off", "Off counts nothing.", "Fail", (b, a) => b.Mode == CircuitMode.Off, (b, a) => a.Same(b));
 }

@@ -4,15 +4,14 @@ using Xunit.Abstractions;
 
 namespace CretoAkka.Core.Tests.Circuits;
 
-[Trait("Decision", "D1")]
-[Trait("Decision", "D2")]
-[Trait("Decision", "D3")]
-[Trait("Decision", "D4")]
-[Trait("Decision", "D5")]
-[Trait("Decision", "D7")]
-[Trait("Decision", "D8")]
-[Trait("Decision", "D10")]
-[Trait("Decision", "D13")]
+[Trait("Rule", "probes")]
+[Trait("Rule", "permits")]
+[Trait("Rule", "outcomes")]
+[Trait("Rule", "open-period")]
+[Trait("Rule", "trips")]
+[Trait("Rule", "reports")]
+[Trait("Rule", "modes")]
+[Trait("Rule", "isolation-budget")]
 public class CircuitSpecTests(ITestOutputHelper output)
 {
     // The numbers of reachable states. More states suggest a leaky abstraction; fewer mean that some state has become
@@ -45,9 +44,9 @@ public class CircuitSpecTests(ITestOutputHelper output)
         // With a threshold of 1, the first failure trips the circuit, so an early trip cannot be injected.
         var early = numbers.Policy.FailureThreshold > 1;
         Assert.All(
-            CircuitSpec.CaughtBy.Where(fault => early || fault.Value != "D7-EARLY"),
+            CircuitSpec.CaughtBy.Where(fault => early || fault.Value != "trips/early"),
             fault => Assert.Equal(fault.Value, report.CaughtBy(fault.Key)));
-        Assert.Equal(early ? [] : ["D7-EARLY"], report.Unexercised);
+        Assert.Equal(early ? [] : ["trips/early"], report.Unexercised);
     }
 
     [Theory]
@@ -78,11 +77,11 @@ public class CircuitSpecTests(ITestOutputHelper output)
         """, CircuitGraph.Mermaid(SpecNumbers.Defaults, automaticOnly: true));
 
     [Theory]
-    [InlineData("semantics.md", true)]
-    [InlineData("semantics.md", false)]
+    [InlineData("docs/semantics.md", true)]
+    [InlineData("src/CretoAkka/README.md", false)]
     public void The_documents_show_the_graphs_of_the_specification(string page, bool automaticOnly)
     {
-        var text = WorkingCopy.Read($"docs/{page}");
+        var text = WorkingCopy.Read(page);
 
         Assert.Contains(
             "```mermaid\n" + CircuitGraph.Mermaid(SpecNumbers.Defaults, automaticOnly) + "```\n",

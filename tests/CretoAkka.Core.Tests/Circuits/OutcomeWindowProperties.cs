@@ -3,7 +3,7 @@ using CsCheck;
 
 namespace CretoAkka.Core.Tests.Circuits;
 
-[Trait("Decision", "D7")]
+[Trait("Rule", "trips")]
 public class OutcomeWindowProperties
 {
     private static readonly Gen<FailureRateRule> Rules =

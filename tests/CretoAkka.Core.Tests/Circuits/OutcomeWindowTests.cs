@@ -2,7 +2,7 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Core.Tests.Circuits;
 
-[Trait("Decision", "D7")]
+[Trait("Rule", "trips")]
 public class OutcomeWindowTests
 {
     private static readonly TimeSpan Span = TimeSpan.FromSeconds(32);

@@ -3,10 +3,10 @@ using static CretoAkka.Core.Tests.Detours.PathWorld;
 namespace CretoAkka.Core.Tests.Detours;
 
 /// <summary>
-/// Golden traces of the choice of a path, with times in seconds. D26 leaves some details open that they also show: the
+/// Golden traces of the choice of a path, with times in seconds. They also show details that the manual omits: the
 /// first carrier to answer wins, the switch follows 0.1 s later, and the intervals of unanswered pings double.
 /// </summary>
-[Trait("Decision", "D26")]
+[Trait("Rule", "detours")]
 public sealed class PathFinderTraceTests
 {
     private readonly PathWorld _world = new();

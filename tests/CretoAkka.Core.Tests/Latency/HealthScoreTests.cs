@@ -3,7 +3,7 @@ using CsCheck;
 
 namespace CretoAkka.Core.Tests.Latency;
 
-[Trait("Decision", "D16")]
+[Trait("Rule", "stand-ins")]
 public class HealthScoreTests
 {
     private static readonly TimeSpan Reference = TimeSpan.FromMilliseconds(100);

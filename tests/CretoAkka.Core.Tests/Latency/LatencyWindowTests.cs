@@ -14,7 +14,7 @@ public class LatencyWindowTests
     }
 
     [Theory]
-    [Trait("Decision", "D9")]
+    [Trait("Rule", "timeouts")]
     [InlineData(0, 1)]
     [InlineData(1, 1)]
     [InlineData(1.01, 2)]

@@ -2,7 +2,7 @@ using CretoAkka.Core.Latency;
 
 namespace CretoAkka.Core.Tests.Latency;
 
-[Trait("Decision", "D9")]
+[Trait("Rule", "timeouts")]
 public class PeerTimeoutTests
 {
     private static readonly AdaptiveTimeoutPolicy Policy = AdaptiveTimeoutPolicy.Default;

@@ -2,7 +2,7 @@ using CretoAkka.Core.Latency;
 
 namespace CretoAkka.Core.Tests.Latency;
 
-[Trait("Decision", "D9")]
+[Trait("Rule", "timeouts")]
 public sealed class TimeoutFloorTests
 {
     private static readonly TimeSpan Zero = TimeSpan.Zero;

@@ -8,7 +8,7 @@ namespace CretoAkka.Core.Tests.Links;
 /// Under constant load, a link pauses until its data has arrived, to measure the round trip. The last measurement is
 /// due for renewal.
 /// </summary>
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class DrainTests : LinkWorld
 {
     public DrainTests()

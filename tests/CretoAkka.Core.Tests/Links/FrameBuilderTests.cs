@@ -4,7 +4,7 @@ using CretoAkka.Core.Queues;
 namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>Which messages share a frame, how large chunks are, and when one class waits for another.</summary>
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class FrameBuilderTests : LinkWorld
 {
     public FrameBuilderTests() => Open();

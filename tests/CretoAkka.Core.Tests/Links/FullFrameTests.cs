@@ -3,7 +3,7 @@ using CretoAkka.Core.Queues;
 namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>A nearly full window sends only full frames, and this never blocks a message forever.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class FullFrameTests() : LinkWorld(windowBytes: Window)
 {
     private const int Window = 128 * 1024;

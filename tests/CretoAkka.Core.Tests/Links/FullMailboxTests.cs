@@ -4,7 +4,7 @@ using CretoAkka.Core.Queues;
 namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>A link to a target whose mailbox holds a whole window of messages.</summary>
-[Trait("Decision", "D28")]
+[Trait("Rule", "mailboxes")]
 public sealed class FullMailboxTests : LinkWorld
 {
     private static readonly MessageLabel Keyed = new() { Key = "vote" };

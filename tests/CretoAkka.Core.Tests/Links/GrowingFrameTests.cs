@@ -4,7 +4,7 @@ using CretoAkka.Core.Sessions;
 namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>Frames that hold 4 messages at first and 10 at most, in a window that holds 16 at first.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class GrowingFrameTests() : LinkWorld(
     windowBytes: 160,
     session: SessionPolicy.Default with { WindowMaxBytes = 640, FrameBytes = 40, FrameMaxBytes = 100 })

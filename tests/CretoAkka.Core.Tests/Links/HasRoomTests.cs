@@ -4,7 +4,7 @@ using CretoAkka.Core.Sessions;
 namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>Checks, before the link advances, whether all queued messages could be sent at once.</summary>
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class HasRoomTests : LinkWorld
 {
     public HasRoomTests()

@@ -3,7 +3,7 @@ using CretoAkka.Core.Circuits;
 namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>The ping interval starts at its maximum, which is the open timeout.</summary>
-[Trait("Decision", "D4")]
+[Trait("Rule", "open-period")]
 public sealed class LongestIntervalTests()
     : LinkWorld(probeInterval: CircuitPolicy.Default.OpenTimeout)
 {

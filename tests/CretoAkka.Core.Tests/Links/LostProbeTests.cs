@@ -3,7 +3,7 @@ using CretoAkka.Core.Circuits;
 namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>The circuit is half-open, and three lost probes hold its permits for ten seconds.</summary>
-[Trait("Decision", "D5")]
+[Trait("Rule", "probes")]
 public sealed class LostProbeTests : LinkWorld
 {
     public LostProbeTests()

@@ -5,7 +5,7 @@ namespace CretoAkka.Core.Tests.Links;
 /// <summary>
 /// A peer that makes progress is alive. The timeout is one second. Times count from the last call of Mark.
 /// </summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class MarkerDeadlineTests : LinkWorld
 {
     private TimeSpan _start;

@@ -7,7 +7,7 @@ namespace CretoAkka.Core.Tests.Links;
 /// <summary>
 /// A reply keeps its class and its order, unless that would block it. The window holds eight messages.
 /// </summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class MessagePickerTests : LinkWorld
 {
     private static readonly MessageLabel ToAsk = new() { Reply = ReplyKind.ToAsk };

@@ -4,7 +4,7 @@ using CretoAkka.Core.Queues;
 namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>What a link does when enough other members report its peer.</summary>
-[Trait("Decision", "D24")]
+[Trait("Rule", "advice")]
 public sealed class OtherMembersTests : LinkWorld
 {
     [Fact]
@@ -155,7 +155,7 @@ public sealed class OtherMembersTests : LinkWorld
     }
 
     [Fact]
-    [Trait("Decision", "D14")]
+    [Trait("Rule", "rate-limit")]
     public void Critical_messages_are_sent_during_the_stagger_delay_of_the_first_probe()
     {
         Turn = T / 5;

@@ -5,7 +5,7 @@ using CretoAkka.Core.Sessions;
 namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>What a link sends and when, without an actor, a wire or a clock.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class OutboundLinkTests : LinkWorld
 {
     [Fact]
@@ -58,7 +58,7 @@ public sealed class OutboundLinkTests : LinkWorld
     }
 
     [Theory]
-    [Trait("Decision", "D20")]
+    [Trait("Rule", "local-pauses")]
     [InlineData(false, CircuitState.Open, 1)]
     [InlineData(true, CircuitState.Closed, 6)]
     public void Only_under_a_debugger_does_every_pause_excuse_a_silent_peer(
@@ -122,7 +122,7 @@ public sealed class OutboundLinkTests : LinkWorld
         Assert.Equal([2, 4, 8, 16, 30, 30], IntervalsAfter(LostProbe));
 
     [Fact]
-    [Trait("Decision", "D4")]
+    [Trait("Rule", "open-period")]
     public void Each_probe_that_a_report_fails_doubles_the_wait_up_to_eight_intervals() =>
         Assert.Equal([1, 2, 4, 8, 8, 8], IntervalsAfter(() => CircuitInput.ReportFailure()));
 

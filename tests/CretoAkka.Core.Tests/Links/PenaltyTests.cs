@@ -3,7 +3,7 @@ using CretoAkka.Core.Circuits;
 namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>How long the first ping after a trip waits, even though the peer sends something at once.</summary>
-[Trait("Decision", "D4")]
+[Trait("Rule", "open-period")]
 public sealed class PenaltyTests : LinkWorld
 {
     [Fact]

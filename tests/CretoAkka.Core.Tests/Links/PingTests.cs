@@ -5,7 +5,7 @@ namespace CretoAkka.Core.Tests.Links;
 /// <summary>
 /// The ways to handle a ping other than accepting its answer. Each test starts just after the first ping.
 /// </summary>
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public sealed class PingTests : LinkWorld
 {
     public PingTests()

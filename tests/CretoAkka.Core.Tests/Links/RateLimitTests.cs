@@ -4,7 +4,7 @@ using CretoAkka.Core.Queues;
 namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>The rate limit of an open circuit. Each message fills a batch, and a burst is four batches.</summary>
-[Trait("Decision", "D14")]
+[Trait("Rule", "rate-limit")]
 public sealed class RateLimitTests : LinkWorld
 {
     private const int Batch = 20 * Kilobyte;

@@ -5,7 +5,7 @@ using CretoAkka.Core.Sessions;
 namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>A link whose connection, session or peer goes away and comes back.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class ReconnectionTests : LinkWorld
 {
     public ReconnectionTests()

@@ -1,7 +1,7 @@
 namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>A window that is smaller than a frame.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class SmallWindowTests() : LinkWorld(windowMessages: 8, windowBytes: 1024)
 {
     [Fact]

@@ -2,7 +2,7 @@ using CretoAkka.Core.Links;
 
 namespace CretoAkka.Core.Tests.Links;
 
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class StallMemoryTests
 {
     private readonly StallMemory _stalls = new();

@@ -8,7 +8,7 @@ namespace CretoAkka.Core.Tests.Links;
 /// is the normal one, and a chunk shows its offset and length. After an intended change of the rules, copy the new
 /// trace from the output of the failed test.
 /// </summary>
-[Trait("Decision", "D29")]
+[Trait("Rule", "resending")]
 public sealed class StreamTraceTests : LinkWorld
 {
     public StreamTraceTests() => Open();

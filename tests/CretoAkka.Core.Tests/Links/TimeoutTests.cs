@@ -3,7 +3,7 @@ using CretoAkka.Core.Circuits;
 namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>How the link corrects the adaptive timeout for a peer that flaps or stalls. Times are in seconds.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class TimeoutTests : LinkWorld
 {
     public TimeoutTests()

@@ -7,7 +7,7 @@ namespace CretoAkka.Core.Tests.Mailboxes;
 /// Drives a queue beside a model: one list in the order of arrival, in which each message notes how long it has waited
 /// for its own lane.
 /// </summary>
-[Trait("Decision", "D28")]
+[Trait("Rule", "mailboxes")]
 public sealed class FairQueueProperties
 {
     private const string Local = "local";

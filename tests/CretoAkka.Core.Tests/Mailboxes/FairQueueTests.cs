@@ -4,7 +4,7 @@ using CretoAkka.Core.Mailboxes;
 namespace CretoAkka.Core.Tests.Mailboxes;
 
 /// <summary>A message is the name of its sender, and takes the actor 50 ms unless a test says otherwise.</summary>
-[Trait("Decision", "D28")]
+[Trait("Rule", "mailboxes")]
 public sealed class FairQueueTests
 {
     private readonly FairQueue<char> _queue = new();

@@ -3,7 +3,7 @@ using CretoAkka.Core.Mailboxes;
 namespace CretoAkka.Core.Tests.Mailboxes;
 
 /// <summary>The mailbox is read once a second, and a period lasts two.</summary>
-[Trait("Decision", "D28")]
+[Trait("Rule", "mailboxes")]
 public sealed class FloodDetectorTests
 {
     private FloodDetector _detector;

@@ -7,7 +7,7 @@ namespace CretoAkka.Core.Tests.Mailboxes;
 /// <summary>
 /// A window of 1000 bytes or 100 messages, and a target that is stuck after 8 seconds. Times are in milliseconds.
 /// </summary>
-[Trait("Decision", "D28")]
+[Trait("Rule", "mailboxes")]
 public sealed class MailboxMonitorTests
 {
     private static readonly SessionPolicy Policy =

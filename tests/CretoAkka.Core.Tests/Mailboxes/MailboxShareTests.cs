@@ -2,7 +2,7 @@ using CretoAkka.Core.Mailboxes;
 
 namespace CretoAkka.Core.Tests.Mailboxes;
 
-[Trait("Decision", "D28")]
+[Trait("Rule", "mailboxes")]
 public sealed class MailboxShareTests
 {
     [Theory]

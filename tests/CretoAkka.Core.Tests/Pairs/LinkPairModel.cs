@@ -5,7 +5,7 @@ namespace CretoAkka.Core.Tests.Pairs;
 /// <summary>
 /// Both ends of the current wire version under random traffic and faults, checked against <see cref="DeliveryModel"/>.
 /// </summary>
-[Trait("Decision", "D29")]
+[Trait("Rule", "resending")]
 public sealed class LinkPairModel
 {
     private const Hardships Network = Hardships.Loss | Hardships.Disorder | Hardships.Outages;

@@ -2,7 +2,7 @@ using CretoAkka.Core.Peers;
 
 namespace CretoAkka.Core.Tests.Peers;
 
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public sealed class PeerRoomTests
 {
     [Theory]

@@ -2,7 +2,7 @@ using CretoAkka.Core.Queues;
 
 namespace CretoAkka.Core.Tests.Queues;
 
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public class DrainPaceTests
 {
     private static readonly TimeSpan Start = TimeSpan.FromSeconds(100);

@@ -5,7 +5,7 @@ using CretoAkka.Core.Queues;
 namespace CretoAkka.Core.Tests.Queues;
 
 /// <summary>Measures operations in steps and allocated bytes, which are the same on every machine.</summary>
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public class OutboundCostTests
 {
     private const int Many = 16_000;

@@ -4,7 +4,7 @@ using CsCheck;
 namespace CretoAkka.Core.Tests.Queues;
 
 /// <summary>Compares the queue with its reference model after every operation of a random history.</summary>
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public class OutboundQueueModel
 {
     private const int Steps = 250;
@@ -33,7 +33,7 @@ public class OutboundQueueModel
     private int _step;
 
     [Fact]
-    [Trait("Decision", "D14")]
+    [Trait("Rule", "rate-limit")]
     public void The_queue_agrees_with_its_reference_model_after_each_operation() => Histories.Seeded().Sample(history =>
     {
         var model = new OutboundQueueModel();

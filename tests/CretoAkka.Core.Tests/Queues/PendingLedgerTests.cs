@@ -2,7 +2,7 @@ using CretoAkka.Core.Queues;
 
 namespace CretoAkka.Core.Tests.Queues;
 
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public class PendingLedgerTests
 {
     private static readonly PendingLedger Some = new()

@@ -4,7 +4,7 @@ using CsCheck;
 namespace CretoAkka.Core.Tests.Queues;
 
 /// <summary>Compares the rate limit with a reference model that counts down in steps of 50 ms.</summary>
-[Trait("Decision", "D14")]
+[Trait("Rule", "rate-limit")]
 public class TricklePaceProperties
 {
     private const int StepMilliseconds = 50;

@@ -2,7 +2,7 @@ using CretoAkka.Core.Queues;
 
 namespace CretoAkka.Core.Tests.Queues;
 
-[Trait("Decision", "D14")]
+[Trait("Rule", "rate-limit")]
 public class TricklePaceTests
 {
     private static readonly TimeSpan Start = TimeSpan.FromSeconds(100);

@@ -2,7 +2,7 @@ using CretoAkka.Core.Quorums;
 
 namespace CretoAkka.Core.Tests.Quorums;
 
-[Trait("Decision", "D17")]
+[Trait("Rule", "quarantine")]
 public class ChargesTests
 {
     [Fact]

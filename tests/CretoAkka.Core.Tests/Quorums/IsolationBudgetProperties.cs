@@ -4,7 +4,7 @@ using static CretoAkka.Core.Quorums.IsolationRank;
 
 namespace CretoAkka.Core.Tests.Quorums;
 
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 public class IsolationBudgetProperties
 {
     private static readonly Gen<long[]> Equal = Gen.Int[1, 10].Select(n => Enumerable.Repeat(1L, n).ToArray());

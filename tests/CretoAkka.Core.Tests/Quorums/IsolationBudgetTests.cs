@@ -3,7 +3,7 @@ using static CretoAkka.Core.Quorums.IsolationRank;
 
 namespace CretoAkka.Core.Tests.Quorums;
 
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 public class IsolationBudgetTests
 {
     [Fact]

@@ -4,7 +4,7 @@ using CsCheck;
 namespace CretoAkka.Core.Tests.Quorums;
 
 /// <summary>This node is n0. Up to f Byzantine members report anything, in any order.</summary>
-[Trait("Decision", "D24")]
+[Trait("Rule", "advice")]
 public class PeerReportsProperties
 {
     private static readonly TimeSpan Now = TimeSpan.FromSeconds(10);

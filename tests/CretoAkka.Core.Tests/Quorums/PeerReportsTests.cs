@@ -3,7 +3,7 @@ using CretoAkka.Core.Quorums;
 namespace CretoAkka.Core.Tests.Quorums;
 
 /// <summary>Four members, of which n0 is this node. One may lie, so two others must report the same.</summary>
-[Trait("Decision", "D24")]
+[Trait("Rule", "advice")]
 public class PeerReportsTests
 {
     private static readonly TimeSpan Now = Seconds(1);

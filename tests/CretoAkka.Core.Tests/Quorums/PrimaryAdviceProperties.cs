@@ -6,7 +6,7 @@ namespace CretoAkka.Core.Tests.Quorums;
 /// <summary>
 /// This node is n0. Correct members report what they see. Up to f Byzantine members send anything, in any order.
 /// </summary>
-[Trait("Decision", "D23")]
+[Trait("Rule", "advice")]
 public class PrimaryAdviceProperties
 {
     private const string Primary = "n1";

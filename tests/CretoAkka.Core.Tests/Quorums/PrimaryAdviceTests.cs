@@ -3,7 +3,7 @@ using CretoAkka.Core.Quorums;
 namespace CretoAkka.Core.Tests.Quorums;
 
 /// <summary>Four members: n0 is this node, n1 the primary of view 1. One may lie, so two others must report.</summary>
-[Trait("Decision", "D23")]
+[Trait("Rule", "advice")]
 public class PrimaryAdviceTests
 {
     private static readonly PrimaryAdvice Suspecting =

@@ -2,7 +2,7 @@ using CretoAkka.Core.Quorums;
 
 namespace CretoAkka.Core.Tests.Quorums;
 
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 public class QuorumRuleTests
 {
     [Theory]

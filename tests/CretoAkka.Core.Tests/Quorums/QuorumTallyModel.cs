@@ -7,7 +7,7 @@ namespace CretoAkka.Core.Tests.Quorums;
 /// <summary>
 /// Compares counting and hedging with models that work everything out again from the list of replies.
 /// </summary>
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 public sealed class QuorumTallyModel
 {
     private const int Refusal = -1;

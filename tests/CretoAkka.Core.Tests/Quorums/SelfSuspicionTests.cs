@@ -3,7 +3,7 @@ using CretoAkka.Core.Quorums;
 namespace CretoAkka.Core.Tests.Quorums;
 
 /// <summary>Four members, including this node. A quorum can do without one member, and needs two peers.</summary>
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 public class SelfSuspicionTests
 {
     private static readonly QuorumRule Rule = QuorumRule.Of(FaultModel.Byzantine, 4);

@@ -3,7 +3,7 @@ using CretoAkka.Core.Quorums;
 namespace CretoAkka.Core.Tests.Quorums;
 
 /// <summary>The order in which members ping a peer that has recovered.</summary>
-[Trait("Decision", "D24")]
+[Trait("Rule", "advice")]
 public class TurnTests
 {
     [Theory]

@@ -2,7 +2,7 @@ using CretoAkka.Core.Sessions;
 
 namespace CretoAkka.Core.Tests.Sessions;
 
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public class SessionPolicyTests
 {
     private static readonly SessionPolicy Policy = SessionPolicy.Default with

@@ -5,7 +5,7 @@ using static CretoAkka.Core.Sessions.DeliveryStatus;
 
 namespace CretoAkka.Core.Tests.Streams;
 
-[Trait("Decision", "D29")]
+[Trait("Rule", "resending")]
 public sealed class InboundStreamTests
 {
     private const long MaxNumber = 1L << 62;

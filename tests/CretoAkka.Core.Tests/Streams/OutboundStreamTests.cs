@@ -5,7 +5,7 @@ using CretoAkka.Core.Streams;
 namespace CretoAkka.Core.Tests.Streams;
 
 /// <summary>A stream with a window of 100 bytes or 4 messages. Each message is its own number.</summary>
-[Trait("Decision", "D29")]
+[Trait("Rule", "resending")]
 public sealed class OutboundStreamTests
 {
     private static readonly SessionPolicy Policy = SessionPolicy.Default with { WindowBytes = 100, WindowMessages = 4 };

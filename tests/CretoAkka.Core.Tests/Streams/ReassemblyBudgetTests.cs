@@ -2,7 +2,7 @@ using CretoAkka.Core.Streams;
 
 namespace CretoAkka.Core.Tests.Streams;
 
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class ReassemblyBudgetTests
 {
     private const int MiB = 1 << 20;

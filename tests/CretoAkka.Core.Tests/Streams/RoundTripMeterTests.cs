@@ -4,7 +4,7 @@ using CretoAkka.Core.Streams;
 namespace CretoAkka.Core.Tests.Streams;
 
 /// <summary>Times are in milliseconds.</summary>
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class RoundTripMeterTests
 {
     private readonly RoundTripMeter _meter = new();

@@ -4,7 +4,7 @@ using CretoAkka.Core.Streams;
 namespace CretoAkka.Core.Tests.Streams;
 
 /// <summary>Times are in milliseconds, and sizes in KiB.</summary>
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class StreamWindowTests
 {
     private const int KiB = 1024;

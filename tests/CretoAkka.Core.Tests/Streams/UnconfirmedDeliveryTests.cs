@@ -5,7 +5,7 @@ using CretoAkka.Core.Streams;
 namespace CretoAkka.Core.Tests.Streams;
 
 /// <summary>The expiry of deliveries that the target has not confirmed. Times are in seconds.</summary>
-[Trait("Decision", "D30")]
+[Trait("Rule", "confirmations")]
 public sealed class UnconfirmedDeliveryTests
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);

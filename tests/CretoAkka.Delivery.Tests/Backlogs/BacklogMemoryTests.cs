@@ -4,7 +4,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Delivery.Tests.Backlogs;
 
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class BacklogMemoryTests : TwoNodes
 {
     private const int Count = 900;

@@ -1,7 +1,7 @@
 namespace CretoAkka.Delivery.Tests.Backlogs;
 
 /// <summary>Node b handles 40 messages a second, gets 30, and is away for a minute. See docs/messages.md.</summary>
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class CatchUpTimeTests : IDisposable
 {
     private const int SentInStep = 3;

@@ -3,7 +3,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.Backlogs;
 
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class GracePeriodTests : TwoNodes
 {
     private const string TenSeconds = "creto.circuit-breaker.fallback.grace-period = 10s";

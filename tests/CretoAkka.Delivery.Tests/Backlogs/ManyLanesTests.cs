@@ -2,7 +2,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.Backlogs;
 
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class ManyLanesTests : TwoNodes
 {
     private int LaneWarnings => A.Warnings.Count(warning => warning.Contains("lanes", StringComparison.Ordinal));

@@ -6,7 +6,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.Backlogs;
 
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class QueueLimitTests : TwoNodes
 {
     [Fact]

@@ -2,7 +2,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.Backlogs;
 
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class SendAsyncOutageTests : TwoNodes
 {
     private const string Limits = "creto.circuit-breaker.fallback { max-queue-size = 10, max-queue-time = 20s }";

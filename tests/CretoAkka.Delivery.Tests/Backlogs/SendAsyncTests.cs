@@ -3,7 +3,7 @@ using CretoAkka.Quorums;
 
 namespace CretoAkka.Delivery.Tests.Backlogs;
 
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class SendAsyncTests : TwoNodes
 {
     private const string Limits = "creto.circuit-breaker.fallback { max-queue-size = 10, max-queue-time = 20s }";

@@ -3,7 +3,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.Connections;
 
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class CongestedLinkTests : TwoNodes
 {
     private VirtualWire Wire => Network.Wire("a", "b");

@@ -4,7 +4,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.Connections;
 
-[Trait("Decision", "D4")]
+[Trait("Rule", "open-period")]
 public sealed class LongCutTests : TwoNodes
 {
     [Theory]

@@ -6,7 +6,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Delivery.Tests.Connections;
 
 /// <summary>The send window on high-latency links, in virtual time and with unlimited bandwidth.</summary>
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 [Trait("Category", "CpuBound")]
 public sealed class LongLinkTests : TwoNodes
 {

@@ -4,7 +4,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Delivery.Tests.Connections;
 
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class OwnConnectionTests : TwoNodes
 {
     private const string Target = "/user/replica";
@@ -67,7 +67,7 @@ public sealed class OwnConnectionTests : TwoNodes
     }
 
     [Fact]
-    [Trait("Decision", "D15")]
+    [Trait("Rule", "queues")]
     public void The_end_of_the_last_connection_gives_the_whole_grace_period()
     {
         Connect("ab");

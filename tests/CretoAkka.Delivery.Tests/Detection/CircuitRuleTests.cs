@@ -14,7 +14,7 @@ namespace CretoAkka.Delivery.Tests.Detection;
 public sealed class CircuitRuleTests : ThreeMembers
 {
     [Fact]
-    [Trait("Decision", "D4")]
+    [Trait("Rule", "open-period")]
     public void A_back_off_changes_nothing_for_a_session_that_flaps()
     {
         var states = Flap("");
@@ -38,7 +38,7 @@ public sealed class CircuitRuleTests : ThreeMembers
     }
 
     [Theory]
-    [Trait("Decision", "D7")]
+    [Trait("Rule", "trips")]
     [InlineData("failure-rate", Outcome.Failure, TransitionCause.FailureRate)]
     [InlineData("slow-calls", Outcome.Success, TransitionCause.SlowCalls)]
     public void A_rule_for_calls_opens_only_the_circuit_for_which_it_is_on(
@@ -60,7 +60,7 @@ public sealed class CircuitRuleTests : ThreeMembers
     }
 
     [Fact]
-    [Trait("Decision", "D10")]
+    [Trait("Rule", "modes")]
     public void A_forced_state_holds_until_a_reset_or_for_its_time()
     {
         Start();
@@ -80,7 +80,7 @@ public sealed class CircuitRuleTests : ThreeMembers
     }
 
     [Fact]
-    [Trait("Decision", "D10")]
+    [Trait("Rule", "modes")]
     public void A_circuit_that_only_observes_reports_a_trip_and_lets_everything_pass()
     {
         Start("creto.circuit-breaker.mode = observe-only");
@@ -95,7 +95,7 @@ public sealed class CircuitRuleTests : ThreeMembers
     }
 
     [Fact]
-    [Trait("Decision", "D17")]
+    [Trait("Rule", "quarantine")]
     public void Beyond_the_budget_a_proven_liar_gets_messages_until_a_slot_is_free()
     {
         Start(Members, "abc");
@@ -138,7 +138,7 @@ public sealed class CircuitRuleTests : ThreeMembers
     }
 
     [Fact]
-    [Trait("Decision", "D9")]
+    [Trait("Rule", "timeouts")]
     public void New_latencies_expire_old_ones_except_for_the_latest_ten()
     {
         Start(nodes: "a");

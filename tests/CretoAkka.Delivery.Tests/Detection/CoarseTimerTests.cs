@@ -2,7 +2,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.Detection;
 
-[Trait("Decision", "D27")]
+[Trait("Rule", "orderly-stop")]
 public sealed class CoarseTimerTests : TwoNodes
 {
     [Theory]

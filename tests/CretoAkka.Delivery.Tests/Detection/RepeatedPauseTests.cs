@@ -5,7 +5,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Delivery.Tests.Detection;
 
 /// <summary>A healthy peer pauses now and then, and answers all waiting markers together.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 [Trait("Category", "CpuBound")]
 public sealed class RepeatedPauseTests : TwoNodes
 {

@@ -4,7 +4,7 @@ using CretoAkka.Delivery.Tests.Support;
 namespace CretoAkka.Delivery.Tests.Detection;
 
 /// <summary>The application reports failures of a peer that answers pings.</summary>
-[Trait("Decision", "D4")]
+[Trait("Rule", "open-period")]
 public sealed class ReportedFailureTests : TwoNodes
 {
     [Theory]

@@ -3,7 +3,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.Detection;
 
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class SessionTimeoutTests : CallingNode
 {
     private PeerReport Peer => A.Circuits.FindPeer("b")!;

@@ -3,7 +3,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.Detection;
 
-[Trait("Decision", "D4")]
+[Trait("Rule", "open-period")]
 public sealed class ShortOpenPeriodTests : TwoNodes
 {
     [Fact]

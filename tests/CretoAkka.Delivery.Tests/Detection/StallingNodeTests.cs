@@ -5,7 +5,7 @@ using CretoAkka.Delivery.Tests.Support;
 namespace CretoAkka.Delivery.Tests.Detection;
 
 /// <summary>The observing node pauses again and again, as it does when it is short of threads.</summary>
-[Trait("Decision", "D20")]
+[Trait("Rule", "local-pauses")]
 public sealed class StallingNodeTests : CallingNode
 {
     private const string OneSecond = "creto.circuit-breaker { adaptive-timeout.enabled = off, request-timeout = 1s }";

@@ -3,7 +3,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.Floods;
 
-[Trait("Decision", "D14")]
+[Trait("Rule", "rate-limit")]
 public sealed class DrainRateTests : ThreeMembers
 {
     [Theory]

@@ -7,7 +7,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Delivery.Tests.Floods;
 
-[Trait("Decision", "D28")]
+[Trait("Rule", "mailboxes")]
 public sealed class FairMailboxTests : BusyTarget
 {
     [Theory]

@@ -1,6 +1,6 @@
 namespace CretoAkka.Delivery.Tests.Floods;
 
-[Trait("Decision", "D28")]
+[Trait("Rule", "mailboxes")]
 public sealed class FloodLogTests : BusyTarget
 {
     private IEnumerable<string> Lines =>

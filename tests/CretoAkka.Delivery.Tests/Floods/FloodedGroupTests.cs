@@ -3,14 +3,14 @@ using static System.FormattableString;
 
 namespace CretoAkka.Delivery.Tests.Floods;
 
-[Trait("Decision", "D28")]
+[Trait("Rule", "mailboxes")]
 [Trait("Category", "CpuBound")]
 public sealed class FloodedGroupTests(ITestOutputHelper output)
 {
     private const string Default = "akka.actor.default-mailbox";
     private const string Fair = "akka.actor.mailbox.creto-fair";
 
-    /// <summary>Prints the table of docs/performance.md.</summary>
+    /// <summary>Prints the table of the benchmarks' README.</summary>
     [Fact]
     [Trait("Category", "Long")]
     public void With_the_fair_mailbox_a_group_goes_on_through_a_flood_and_a_return()

@@ -1,7 +1,7 @@
 namespace CretoAkka.Delivery.Tests.Floods;
 
 /// <summary>A full mailbox holds back a sender for that sender's own backlog, and not for that of another.</summary>
-[Trait("Decision", "D28")]
+[Trait("Rule", "mailboxes")]
 public sealed class HeldBackTests : BusyTarget
 {
     [Theory]

@@ -7,7 +7,7 @@ using CretoAkka.Quorums;
 namespace CretoAkka.Delivery.Tests.KnownPeers;
 
 /// <summary>Peers that server a added on first use, and that have since disappeared.</summary>
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 [Trait("Category", "CpuBound")]
 public sealed class GonePeerTests : TwoNodes
 {

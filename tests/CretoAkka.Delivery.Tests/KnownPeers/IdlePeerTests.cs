@@ -3,7 +3,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.KnownPeers;
 
-[Trait("Decision", "D9")]
+[Trait("Rule", "timeouts")]
 public sealed class IdlePeerTests : CallingNode
 {
     [Theory]

@@ -6,7 +6,7 @@ using CretoAkka.Delivery.Tests.Support;
 namespace CretoAkka.Delivery.Tests.KnownPeers;
 
 /// <summary>A node sends to its own name, as a loop over all members does.</summary>
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public sealed class OwnNameTests : TwoNodes
 {
     [Fact]

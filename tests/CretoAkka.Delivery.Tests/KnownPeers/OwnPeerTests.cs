@@ -5,7 +5,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Delivery.Tests.KnownPeers;
 
 /// <summary>The node a adds itself as a peer, so that it can treat its own vote like any other.</summary>
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public sealed class OwnPeerTests : TwoNodes
 {
     [Fact]

@@ -3,7 +3,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Delivery.Tests.KnownPeers;
 
-[Trait("Decision", "D29")]
+[Trait("Rule", "resending")]
 public sealed class PeerRestartedTests : TwoNodes
 {
     [Theory]

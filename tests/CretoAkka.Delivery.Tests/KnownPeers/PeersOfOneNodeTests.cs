@@ -6,7 +6,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Delivery.Tests.KnownPeers;
 
 /// <summary>The node a has added several actors of the node b, each as a peer.</summary>
-[Trait("Decision", "D29")]
+[Trait("Rule", "resending")]
 public sealed class PeersOfOneNodeTests : TwoNodes
 {
     private string[] _actors = ["votes", "log"];

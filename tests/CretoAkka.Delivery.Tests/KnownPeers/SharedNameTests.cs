@@ -3,7 +3,7 @@ using CretoAkka.Delivery.Tests.Support;
 namespace CretoAkka.Delivery.Tests.KnownPeers;
 
 /// <summary>Pods that all have the name web send requests to the node b, which has not added them.</summary>
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public sealed class SharedNameTests : TwoNodes
 {
     private readonly List<VirtualNode> _pods = [];

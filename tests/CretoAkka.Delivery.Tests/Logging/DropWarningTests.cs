@@ -2,7 +2,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.Logging;
 
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class DropWarningTests : TwoNodes
 {
     private IEnumerable<string> Counts =>

@@ -2,7 +2,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.Logging;
 
-[Trait("Decision", "D20")]
+[Trait("Rule", "local-pauses")]
 public sealed class PauseLogTests : TwoNodes
 {
     private const string Beginning = "This process did not run for ";

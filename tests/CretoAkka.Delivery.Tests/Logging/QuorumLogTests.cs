@@ -5,7 +5,7 @@ using CretoAkka.Delivery.Tests.Support;
 namespace CretoAkka.Delivery.Tests.Logging;
 
 /// <summary>The warnings of member a, in a group of four that needs three.</summary>
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 public sealed class QuorumLogTests : TwoNodes
 {
     private const string Members = "creto.quorum.members { a = 1, b = 1, c = 1, d = 1 }";

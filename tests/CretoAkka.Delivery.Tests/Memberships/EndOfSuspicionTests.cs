@@ -3,7 +3,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Delivery.Tests.Memberships;
 
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 public sealed class EndOfSuspicionTests : ThreeMembers
 {
     [Theory]

@@ -4,7 +4,7 @@ using CretoAkka.Quorums;
 
 namespace CretoAkka.Delivery.Tests.Memberships;
 
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 public sealed class FirstNodeTests : TwoNodes
 {
     private const string Members = "creto.quorum.members { a = 1, b = 1, c = 1, d = 1 }";

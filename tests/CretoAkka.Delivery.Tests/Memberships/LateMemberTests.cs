@@ -7,7 +7,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Delivery.Tests.Memberships;
 
 /// <summary>The member b starts after the others, so that their first pings reach no process.</summary>
-[Trait("Decision", "D4")]
+[Trait("Rule", "open-period")]
 public sealed class LateMemberTests : ThreeMembers
 {
     [Theory]

@@ -5,7 +5,7 @@ using static CretoAkka.Quorums.QuorumProtocol;
 namespace CretoAkka.Delivery.Tests.Memberships;
 
 /// <summary>The node a declares the voters b, c and d.</summary>
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 public sealed class LearnerTests : TwoNodes
 {
     private const string Crash = "creto.quorum.fault-model = crash\n";

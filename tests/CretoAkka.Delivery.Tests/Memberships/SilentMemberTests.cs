@@ -5,7 +5,7 @@ using CretoAkka.Quorums;
 namespace CretoAkka.Delivery.Tests.Memberships;
 
 /// <summary>Members fail while the mode of their circuits lets everything pass.</summary>
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 public sealed class SilentMemberTests : ThreeMembers
 {
     [Theory]

@@ -4,7 +4,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Delivery.Tests.Memberships;
 
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 public sealed class SuspectedMemberTests : ThreeMembers
 {
     [Fact]

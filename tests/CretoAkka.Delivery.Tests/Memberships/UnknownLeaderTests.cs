@@ -4,7 +4,7 @@ using CretoAkka.Delivery.Tests.Support;
 namespace CretoAkka.Delivery.Tests.Memberships;
 
 /// <summary>The leader a has joined the group while the member b was away.</summary>
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public sealed class UnknownLeaderTests : TwoNodes
 {
     [Fact]

@@ -3,7 +3,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.Ordering;
 
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class LargeMessageTests : TwoNodes
 {
     [Theory]

@@ -3,7 +3,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Delivery.Tests.Ordering;
 
-[Trait("Decision", "D29")]
+[Trait("Rule", "resending")]
 public sealed class OrderTests : TwoNodes
 {
     [Fact]

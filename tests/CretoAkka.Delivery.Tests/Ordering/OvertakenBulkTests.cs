@@ -4,7 +4,7 @@ using CretoAkka.Delivery.Tests.Support;
 namespace CretoAkka.Delivery.Tests.Ordering;
 
 /// <summary>An exception to the delivery guarantee that occurs only on a link that reorders frames.</summary>
-[Trait("Decision", "D29")]
+[Trait("Rule", "resending")]
 public sealed class OvertakenBulkTests : TwoNodes
 {
     private VirtualWire Wire => Network.Wire("a", "b");

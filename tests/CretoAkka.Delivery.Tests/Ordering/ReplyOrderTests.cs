@@ -7,7 +7,7 @@ using CretoAkka.Delivery.Tests.Support;
 namespace CretoAkka.Delivery.Tests.Ordering;
 
 /// <summary>The node b asks, and the node a replies among its other messages for b.</summary>
-[Trait("Decision", "D31")]
+[Trait("Rule", "replies")]
 public sealed class ReplyOrderTests : TwoNodes
 {
     private const int Window = 2048;

@@ -6,7 +6,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Delivery.Tests.Ordering;
 
 /// <summary>The node a fills one buffer again and again, and sends it bare and inside two kinds of message.</summary>
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class ReusedBufferTests : TwoNodes
 {
     private const int Count = 30;

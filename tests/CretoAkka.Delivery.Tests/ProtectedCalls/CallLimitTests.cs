@@ -5,7 +5,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.ProtectedCalls;
 
-[Trait("Decision", "D6")]
+[Trait("Rule", "refusals")]
 public sealed class CallLimitTests : CallingNode
 {
     private static readonly CallOptions AtOnce = new() { WaitsForOperation = false };

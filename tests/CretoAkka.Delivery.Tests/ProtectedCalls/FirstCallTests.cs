@@ -2,7 +2,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.ProtectedCalls;
 
-[Trait("Decision", "D9")]
+[Trait("Rule", "timeouts")]
 public sealed class FirstCallTests : CallingNode
 {
     [Fact]

@@ -5,7 +5,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.ProtectedCalls;
 
-[Trait("Decision", "D9")]
+[Trait("Rule", "timeouts")]
 public sealed class FixedTimeoutTests : CallingNode
 {
     private const string Setting = "creto.circuit-breaker.call-timeout";

@@ -4,11 +4,11 @@ using CretoAkka.Core.Circuits;
 namespace CretoAkka.Delivery.Tests.ProtectedCalls;
 
 /// <summary>Callers with random habits meet a random fault. The peer then answers as fast as before.</summary>
-[Trait("Decision", "D3")]
+[Trait("Rule", "outcomes")]
 [Trait("Category", "CpuBound")]
 public sealed class HealingProperties
 {
-    // The bound in docs/calls.md: a call's timeout, two open periods, and the time for two more jobs.
+    // The bound: a call's timeout, two open periods, and the time for two more jobs.
     private static readonly TimeSpan Bound = Seconds(10 + (2 * 30) + (2 * MaxGap));
 
     private const double MaxGap = 2;

@@ -4,7 +4,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.ProtectedCalls;
 
-[Trait("Decision", "D3")]
+[Trait("Rule", "outcomes")]
 public sealed class ImpatientCallerTests : CallingNode
 {
     public ImpatientCallerTests() => Start(nodes: "a");

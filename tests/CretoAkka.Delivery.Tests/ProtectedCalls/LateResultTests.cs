@@ -6,7 +6,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.ProtectedCalls;
 
-[Trait("Decision", "D2")]
+[Trait("Rule", "permits")]
 public sealed class LateResultTests : CallingNode
 {
     private int _disposals;

@@ -6,7 +6,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Delivery.Tests.ProtectedCalls;
 
 /// <summary>Probes that end without a verdict: their callers give up, or a call inside them is refused.</summary>
-[Trait("Decision", "D3")]
+[Trait("Rule", "outcomes")]
 public sealed class NeutralProbeTests : CallingNode
 {
     private const string OneProbe = "creto.circuit-breaker.half-open-max-calls = 1";

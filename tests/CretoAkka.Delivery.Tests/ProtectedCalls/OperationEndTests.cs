@@ -4,7 +4,7 @@ using CretoAkka.Delivery.Tests.Support;
 namespace CretoAkka.Delivery.Tests.ProtectedCalls;
 
 /// <summary>How long the caller waits by default for an operation that ends only when told to.</summary>
-[Trait("Decision", "D3")]
+[Trait("Rule", "outcomes")]
 public sealed class OperationEndTests : CallingNode
 {
     private readonly TaskCompletionSource<object> _operation = new();

@@ -6,7 +6,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Delivery.Tests.ProtectedCalls;
 
 /// <summary>Calls that take longer than the adaptive timeout of 100 ms.</summary>
-[Trait("Decision", "D9")]
+[Trait("Rule", "timeouts")]
 public sealed class OverdueCallTests : CallingNode
 {
     private CircuitStats Counts => A.Circuits.GetStats("b");

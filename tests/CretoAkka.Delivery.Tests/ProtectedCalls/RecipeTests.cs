@@ -127,7 +127,7 @@ public sealed class RecipeTests : TwoNodes
 
     private static CretoSettings Recipe(string word, string more = "")
     {
-        var recipe = Pages.Fences(Page, WorkingCopy.Read(Page))
+        var recipe = Pages.FencesOf(Page)
             .First(fence => fence.Text.Contains(word, StringComparison.Ordinal));
         return CretoConfiguration.Reference.WithText($"{recipe.Text}\n{more}", Page).ToSettings();
     }

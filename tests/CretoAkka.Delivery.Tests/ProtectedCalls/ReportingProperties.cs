@@ -6,11 +6,11 @@ namespace CretoAkka.Delivery.Tests.ProtectedCalls;
 
 /// <summary>One history goes to three circuits: as calls, as permits, and as reported outcomes.</summary>
 /// <remarks>
-/// The histories avoid the documented differences. Only calls and permits have a deadline (D2), earn early probes
-/// (D25), are a last resort (D13) and outrank pings (D4). So no work times out, the quorum holds, and no peer has a
+/// The histories avoid the documented differences. Only calls and permits have a deadline, earn early probes
+///, are a last resort and outrank pings. So no work times out, the quorum holds, and no peer has a
 /// session.
 /// </remarks>
-[Trait("Decision", "D8")]
+[Trait("Rule", "reports")]
 [Trait("Category", "CpuBound")]
 public sealed class ReportingProperties
 {

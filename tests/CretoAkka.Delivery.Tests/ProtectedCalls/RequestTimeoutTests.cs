@@ -4,7 +4,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.ProtectedCalls;
 
-[Trait("Decision", "D9")]
+[Trait("Rule", "timeouts")]
 public sealed class RequestTimeoutTests : CallingNode
 {
     [Fact]

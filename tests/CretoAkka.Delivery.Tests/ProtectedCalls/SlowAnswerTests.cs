@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace CretoAkka.Delivery.Tests.ProtectedCalls;
 
-[Trait("Decision", "D9")]
+[Trait("Rule", "timeouts")]
 public sealed class SlowAnswerTests(ITestOutputHelper output) : CallingNode
 {
     [Fact]
@@ -75,7 +75,7 @@ public sealed class SlowAnswerTests(ITestOutputHelper output) : CallingNode
         AssertHangEndsAfter(0.1, "min-timeout");
     }
 
-    // The figures are in docs/performance.md.
+    // The figures are in the benchmarks' README.
     [Theory]
     [Trait("Category", "Long")]
     [InlineData("", 0, 0)]

@@ -4,7 +4,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.ProtectedCalls;
 
-[Trait("Decision", "D20")]
+[Trait("Rule", "local-pauses")]
 public sealed class StarvedCallerTests : CallingNode
 {
     private static readonly CallOptions TwoSeconds = new() { Timeout = Seconds(2) };

@@ -4,7 +4,7 @@ using CretoAkka.Delivery.Tests.Support;
 namespace CretoAkka.Delivery.Tests.ProtectedCalls;
 
 /// <summary>Calls with <see cref="CallOptions.WaitsForOperation"/>, whose operations end only when told to.</summary>
-[Trait("Decision", "D3")]
+[Trait("Rule", "outcomes")]
 public sealed class WaitingCallTests : CallingNode
 {
     private static readonly CallOptions Waits =

@@ -6,7 +6,7 @@ using CretoAkka.Quorums;
 
 namespace CretoAkka.Delivery.Tests.QuorumAsks;
 
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 public sealed class AskQuorumTests : QuorumGroup
 {
     private static readonly AskQuorumOptions<int> All = new() { Needed = rule => rule.Total, Timeout = Seconds(1) };

@@ -5,7 +5,7 @@ using CretoAkka.Delivery.Tests.Support;
 namespace CretoAkka.Delivery.Tests.QuorumAsks;
 
 /// <summary>The settings of node a replace its third member.</summary>
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 public sealed class ChangedMembersTests : TwoNodes
 {
     [Fact]

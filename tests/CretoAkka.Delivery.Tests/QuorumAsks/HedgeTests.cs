@@ -3,7 +3,7 @@ using CretoAkka.Quorums;
 
 namespace CretoAkka.Delivery.Tests.QuorumAsks;
 
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 public sealed class HedgeTests : QuorumGroup
 {
     private static readonly AskQuorumOptions<int> Hedged = new() { Hedge = true, Counts = vote => vote == 1 };

@@ -3,7 +3,7 @@ using CretoAkka.Quorums;
 
 namespace CretoAkka.Delivery.Tests.QuorumAsks;
 
-[Trait("Decision", "D32")]
+[Trait("Rule", "authentication")]
 public sealed class KeyChangeTests : QuorumGroup
 {
     private static readonly AskQuorumOptions<int> All = new() { Needed = rule => rule.Total, Timeout = Seconds(10) };

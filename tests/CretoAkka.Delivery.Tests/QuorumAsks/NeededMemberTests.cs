@@ -3,7 +3,7 @@ using CretoAkka.Core.Circuits;
 namespace CretoAkka.Delivery.Tests.QuorumAsks;
 
 /// <summary>The member c is dead, and b has stalled so often that its circuit serves a penalty.</summary>
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 public sealed class NeededMemberTests : QuorumGroup
 {
     [Theory]

@@ -2,11 +2,12 @@ using Akka.Actor;
 using CretoAkka.Authentication;
 using CretoAkka.Core.Queues;
 using CretoAkka.Delivery.Tests.Support;
+using Recipes;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Delivery.Tests.Raft;
 
-/// <summary>Checks the section "Changing members" of docs/raft.md, with the settings of that page.</summary>
+/// <summary>Checks the section "Changing members" of docs/members.md, with the settings of its recipe.</summary>
 public sealed class ChangingMembersTests : IDisposable
 {
     private const int Chunks = 200;

@@ -1,9 +1,10 @@
 using Akka.Actor;
+using Recipes;
 using static CretoAkka.Delivery.Tests.Raft.RaftProtocol;
 
 namespace CretoAkka.Delivery.Tests.Raft;
 
-/// <summary>Sends through circuits, as docs/raft.md advises for a Raft whose members change.</summary>
+/// <summary>Sends through circuits, as docs/members.md advises for a Raft whose members change.</summary>
 internal sealed class CircuitTransport : IRaftTransport
 {
     private readonly PeerCircuits _circuits;

@@ -6,7 +6,7 @@ namespace CretoAkka.Delivery.Tests.Raft;
 internal sealed class RaftGroup(int seed, bool hasCircuits) : IDisposable
 {
     /// <summary>The settings that the guide shows for changing members, with their profile written out.</summary>
-    public static readonly string Hocon = Pages.Fences("docs/raft.md", WorkingCopy.Read("docs/raft.md"))
+    public static readonly string Hocon = Pages.FencesOf("src/samples/Recipes/README.md")
         .Single(fence => fence.Text.StartsWith("include", StringComparison.Ordinal))
         .Text.Replace("include \"raft\"", WorkingCopy.Read("hocon/raft.conf"), StringComparison.Ordinal);
 

@@ -7,7 +7,7 @@ namespace CretoAkka.Delivery.Tests.RandomFaults;
 /// The delivery guarantee from end to end, for an application that never retransmits. A seed decides the scenario, the
 /// traffic, the faults and the order in which the actors run.
 /// </summary>
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 [Trait("Category", "CpuBound")]
 public sealed class DeliveryProperties(ITestOutputHelper output)
 {
@@ -19,11 +19,11 @@ public sealed class DeliveryProperties(ITestOutputHelper output)
         Check(firstSeed: 1, runs: 2, AnyFault);
 
     [Fact]
-    [Trait("Decision", "D26")]
+    [Trait("Rule", "detours")]
     public void Delivery_guarantees_hold_with_detours() => Check(firstSeed: 1, runs: 1, AnyFaultWithDetours);
 
     [Fact]
-    [Trait("Decision", "D26")]
+    [Trait("Rule", "detours")]
     public void While_a_carrier_reaches_both_ends_of_a_cut_link_nothing_is_lost_and_no_circuit_stays_open() =>
         Check(firstSeed: 1, runs: 1, CutLink);
 

@@ -1,7 +1,7 @@
 namespace CretoAkka.Delivery.Tests.RandomFaults;
 
 /// <summary>The states and events that the application sees during and after overlapping outages.</summary>
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 [Trait("Category", "CpuBound")]
 public sealed class RecoveryProperties
 {
@@ -18,12 +18,12 @@ public sealed class RecoveryProperties
     public void A_group_recovers_for_many_other_seeds() => Check(LongSeeds.First, LongSeeds.Count(50));
 
     [Fact]
-    [Trait("Decision", "D20")]
+    [Trait("Rule", "local-pauses")]
     public void A_node_that_keeps_stalling_cuts_off_only_the_peers_that_hang() =>
         Check(firstSeed: 1, runs: 4, StallRun.ProblemsOf);
 
     [Fact]
-    [Trait("Decision", "D20")]
+    [Trait("Rule", "local-pauses")]
     [Trait("Category", "Long")]
     public void A_stalling_node_tells_hung_peers_from_healthy_ones_for_other_seeds() =>
         Check(LongSeeds.First, LongSeeds.Count(40), StallRun.ProblemsOf);

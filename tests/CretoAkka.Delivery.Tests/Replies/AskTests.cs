@@ -8,7 +8,7 @@ using CretoAkka.Delivery.Tests.Support;
 namespace CretoAkka.Delivery.Tests.Replies;
 
 /// <summary>Messages whose sender is an <c>Ask</c>.</summary>
-[Trait("Decision", "D31")]
+[Trait("Rule", "replies")]
 public sealed class AskTests : TwoNodes
 {
     private static readonly TimeSpan Patience = Seconds(60);

@@ -4,7 +4,7 @@ using CretoAkka.Delivery.Tests.Support;
 namespace CretoAkka.Delivery.Tests.Replies;
 
 /// <summary>The node b does not run, and an Ask without a timeout waits for it.</summary>
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class GivenUpAskTests : TwoNodes
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);

@@ -4,7 +4,7 @@ using CretoAkka.Delivery.Tests.Support;
 namespace CretoAkka.Delivery.Tests.Replies;
 
 /// <summary>References from <c>GetActor</c> whose peer leaves, and names that match no peer.</summary>
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public sealed class KeptReferenceTests : TwoNodes
 {
     [Fact]

@@ -9,7 +9,7 @@ namespace CretoAkka.Delivery.Tests.Replies;
 /// Optimized code lacks the stack frames of inlined methods and of tail calls. An open circuit must still tell a direct
 /// <c>Ask</c> from that of a router.
 /// </summary>
-[Trait("Decision", "D31")]
+[Trait("Rule", "replies")]
 [Trait("Category", "Long")]
 public sealed class OptimizedAskTests
 {

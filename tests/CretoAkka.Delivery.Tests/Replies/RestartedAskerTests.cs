@@ -4,7 +4,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.Replies;
 
-[Trait("Decision", "D31")]
+[Trait("Rule", "replies")]
 public sealed class RestartedAskerTests : TwoNodes
 {
     [Theory]

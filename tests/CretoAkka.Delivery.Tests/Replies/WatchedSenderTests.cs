@@ -5,7 +5,7 @@ using CretoAkka.Delivery.Tests.Support;
 namespace CretoAkka.Delivery.Tests.Replies;
 
 /// <summary>The target of b is a hub, which watches the actors of a that tell it "watch".</summary>
-[Trait("Decision", "D31")]
+[Trait("Rule", "replies")]
 public sealed class WatchedSenderTests : TwoNodes
 {
     private const string Ended = nameof(Terminated);

@@ -4,7 +4,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Delivery.Tests.Setups;
 
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 public sealed class MissingProviderTests
 {
     private const string Quiet = "akka { loggers = [], stdout-loglevel = OFF }\n";

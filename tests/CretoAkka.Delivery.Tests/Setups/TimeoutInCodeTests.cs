@@ -3,7 +3,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.Setups;
 
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 public sealed class TimeoutInCodeTests : CallingNode
 {
     private static readonly CretoSettings Reference = CretoSettings.Reference;

@@ -2,7 +2,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.StandIns;
 
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public sealed class CandidateTests : ThreeMembers
 {
     [Fact]

@@ -6,7 +6,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Delivery.Tests.StandIns;
 
 /// <summary>Jobs, which any peer may answer, and votes, which any peer may relay, wait for a healthy peer.</summary>
-[Trait("Decision", "D16")]
+[Trait("Rule", "stand-ins")]
 public sealed class HeldMessageTests : TwoNodes
 {
     private const string RoomForTenParts = "max-total-bytes = 105000B";

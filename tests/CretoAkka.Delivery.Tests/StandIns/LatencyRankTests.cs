@@ -2,7 +2,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.StandIns;
 
-[Trait("Decision", "D16")]
+[Trait("Rule", "stand-ins")]
 public sealed class LatencyRankTests : CallingNode
 {
     [Theory]

@@ -3,7 +3,7 @@ using CretoAkka.Delivery.Tests.Support;
 namespace CretoAkka.Delivery.Tests.StandIns;
 
 /// <summary>The nodes a, b and c are members. The node d is a learner, and the nearest peer of a.</summary>
-[Trait("Decision", "D16")]
+[Trait("Rule", "stand-ins")]
 public sealed class MemberStandInTests : TwoNodes
 {
     private static readonly MessageTraits Read = new() { Substitutable = true };

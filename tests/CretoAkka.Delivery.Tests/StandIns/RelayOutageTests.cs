@@ -3,7 +3,7 @@ using CretoAkka.Delivery.Tests.Support;
 namespace CretoAkka.Delivery.Tests.StandIns;
 
 /// <summary>The node a relays votes for b through c.</summary>
-[Trait("Decision", "D16")]
+[Trait("Rule", "stand-ins")]
 public sealed class RelayOutageTests : TwoNodes
 {
     private int _votes;

@@ -4,7 +4,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Delivery.Tests.StandIns;
 
-[Trait("Decision", "D16")]
+[Trait("Rule", "stand-ins")]
 public sealed class RelayPathTests : TwoNodes
 {
     [Fact]

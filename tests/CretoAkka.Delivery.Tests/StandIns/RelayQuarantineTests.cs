@@ -3,7 +3,7 @@ using CretoAkka.Quorums;
 
 namespace CretoAkka.Delivery.Tests.StandIns;
 
-[Trait("Decision", "D16")]
+[Trait("Rule", "stand-ins")]
 public sealed class RelayQuarantineTests : TwoNodes
 {
     [Fact]

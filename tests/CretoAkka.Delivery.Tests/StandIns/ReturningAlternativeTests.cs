@@ -4,7 +4,7 @@ using CretoAkka.Quorums;
 
 namespace CretoAkka.Delivery.Tests.StandIns;
 
-[Trait("Decision", "D16")]
+[Trait("Rule", "stand-ins")]
 public sealed class ReturningAlternativeTests : ThreeMembers
 {
     private IReadOnlyList<PeerId> Selected => A.Circuits.SelectAlternatives("failed", ["b", "c"]);

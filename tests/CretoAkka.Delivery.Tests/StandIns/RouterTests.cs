@@ -6,7 +6,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Delivery.Tests.StandIns;
 
 /// <summary>Messages that another peer may answer or relay, while b is cut off.</summary>
-[Trait("Decision", "D16")]
+[Trait("Rule", "stand-ins")]
 public sealed class RouterTests : TwoNodes
 {
     private const string ShortOpenPeriod =

@@ -4,7 +4,7 @@ using CretoAkka.Delivery.Tests.Support;
 namespace CretoAkka.Delivery.Tests.StandIns;
 
 /// <summary>The peer b is cut off, and its stand-in c has a backlog from 10 messages or 256 KiB on.</summary>
-[Trait("Decision", "D16")]
+[Trait("Rule", "stand-ins")]
 [Trait("Category", "CpuBound")]
 public sealed class StandInBacklogTests : TwoNodes
 {

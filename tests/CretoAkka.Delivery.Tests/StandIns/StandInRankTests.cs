@@ -3,7 +3,7 @@ using CretoAkka.Delivery.Tests.Support;
 namespace CretoAkka.Delivery.Tests.StandIns;
 
 /// <summary>Equal peers are ordered by name, so c comes before b only if it is healthier.</summary>
-[Trait("Decision", "D16")]
+[Trait("Rule", "stand-ins")]
 public sealed class StandInRankTests : CallingNode
 {
     private IReadOnlyList<PeerId> Ranked => A.Circuits.SelectAlternatives("failed", ["b", "c"]);

@@ -5,7 +5,7 @@ using CretoAkka.Delivery.Tests.Support;
 namespace CretoAkka.Delivery.Tests.StandIns;
 
 /// <summary>Peers without a session get only substitutable messages, so one of those must probe them.</summary>
-[Trait("Decision", "D16")]
+[Trait("Rule", "stand-ins")]
 public sealed class SubstitutableProbeTests : TwoNodes
 {
     private readonly RecordingRef _own;

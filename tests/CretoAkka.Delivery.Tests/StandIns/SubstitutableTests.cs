@@ -4,7 +4,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.StandIns;
 
-[Trait("Decision", "D16")]
+[Trait("Rule", "stand-ins")]
 public sealed class SubstitutableTests : TwoNodes
 {
     private const string SmallWindow = "creto.session.window.max-bytes = 128KiB";

@@ -6,7 +6,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Delivery.Tests.Targets;
 
 /// <summary>With <c>ack = processed</c>, a delivery that is never confirmed does not block the link forever.</summary>
-[Trait("Decision", "D30")]
+[Trait("Rule", "confirmations")]
 [Trait("Category", "CpuBound")]
 public sealed class ConfirmationTests : TwoNodes
 {

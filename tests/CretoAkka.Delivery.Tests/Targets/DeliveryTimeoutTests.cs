@@ -3,7 +3,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.Targets;
 
-[Trait("Decision", "D30")]
+[Trait("Rule", "confirmations")]
 [Trait("Category", "CpuBound")]
 public sealed class DeliveryTimeoutTests : TwoNodes
 {

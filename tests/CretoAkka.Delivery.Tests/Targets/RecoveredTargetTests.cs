@@ -5,7 +5,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Delivery.Tests.Targets;
 
-[Trait("Decision", "D30")]
+[Trait("Rule", "confirmations")]
 public sealed class RecoveredTargetTests : TwoNodes
 {
     private const string Confirming = "creto.session.ack = processed";

@@ -7,7 +7,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Delivery.Tests.Targets;
 
 /// <summary>Messages from node a wait in a target's mailbox behind others, which it confirms one by one.</summary>
-[Trait("Decision", "D30")]
+[Trait("Rule", "confirmations")]
 public sealed class SharedTargetTests : TwoNodes
 {
     private const string Hocon = "creto.session { ack = processed, delivery-timeout = 2s }";

@@ -7,7 +7,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Delivery.Tests.Targets;
 
 /// <summary>With <c>ack = processed</c>, a target that confirms slowly, partly, or not before it stops.</summary>
-[Trait("Decision", "D30")]
+[Trait("Rule", "confirmations")]
 [Trait("Category", "CpuBound")]
 public sealed class SlowConfirmationTests : TwoNodes
 {

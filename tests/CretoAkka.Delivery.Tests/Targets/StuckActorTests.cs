@@ -12,7 +12,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Delivery.Tests.Targets;
 
 /// <summary>Targets that are slow or stuck, while their process answers.</summary>
-[Trait("Decision", "D28")]
+[Trait("Rule", "mailboxes")]
 public sealed class StuckActorTests : TwoNodes
 {
     private const int Window = 2048;

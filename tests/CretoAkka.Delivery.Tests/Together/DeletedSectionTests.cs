@@ -5,7 +5,7 @@ using CretoAkka.Delivery.Tests.Support;
 namespace CretoAkka.Delivery.Tests.Together;
 
 /// <summary>Node a has members, and an operator deletes the section of a peer from its settings.</summary>
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 public sealed class DeletedSectionTests : ThreeMembers
 {
     private const string Tuned = Members + "\ncreto.circuit-breaker.peers.x.failure-threshold = 9\n";

@@ -2,7 +2,7 @@ using CretoAkka.Delivery.Tests.Support;
 
 namespace CretoAkka.Delivery.Tests.Together;
 
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public sealed class EqualSettingsTests : TwoNodes
 {
     [Theory]

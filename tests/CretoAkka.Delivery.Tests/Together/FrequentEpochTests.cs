@@ -5,7 +5,7 @@ using CretoAkka.Delivery.Tests.Support;
 namespace CretoAkka.Delivery.Tests.Together;
 
 /// <summary>Node a declares a new epoch in every block, as a chain with stake does.</summary>
-[Trait("Decision", "D2")]
+[Trait("Rule", "permits")]
 public sealed class FrequentEpochTests : ThreeMembers
 {
     [Fact]

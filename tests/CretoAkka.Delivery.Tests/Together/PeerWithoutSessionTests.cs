@@ -4,7 +4,7 @@ using CretoAkka.Delivery.Tests.Support;
 namespace CretoAkka.Delivery.Tests.Together;
 
 /// <summary>The peers of node a acknowledge nothing, so the application reports what became of each message.</summary>
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 public sealed class PeerWithoutSessionTests : ThreeMembers
 {
     private IEnumerable<string> Silent =>

@@ -1,11 +1,11 @@
-using CretoAkka.Delivery.Tests.Raft;
 using CretoAkka.Delivery.Tests.Support;
+using Recipes;
 using static CretoAkka.Quorums.QuorumProtocol;
 
 namespace CretoAkka.Delivery.Tests.Together;
 
 /// <summary>An actor of node a restarts, and declares the members again.</summary>
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 public sealed class RepeatedEpochTests : ThreeMembers
 {
     public RepeatedEpochTests()

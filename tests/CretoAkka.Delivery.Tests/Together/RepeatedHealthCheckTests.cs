@@ -4,7 +4,7 @@ using CretoAkka.Delivery.Tests.Support;
 namespace CretoAkka.Delivery.Tests.Together;
 
 /// <summary>Node a sets the health check of the service b again and again.</summary>
-[Trait("Decision", "D25")]
+[Trait("Rule", "health-checks")]
 public sealed class RepeatedHealthCheckTests : CallingNode
 {
     [Fact]

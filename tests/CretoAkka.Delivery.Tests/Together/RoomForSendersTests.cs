@@ -3,7 +3,7 @@ using CretoAkka.Delivery.Tests.Support;
 namespace CretoAkka.Delivery.Tests.Together;
 
 /// <summary>Node a calls services, and other nodes want to be heard.</summary>
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public sealed class RoomForSendersTests : TwoNodes
 {
     private const string Members = "creto.quorum { fault-model = crash, members { a = 1, b = 1 } }\n";

@@ -5,7 +5,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Delivery.Tests.Together;
 
 /// <summary>Node a has members, and an operator who looks at a database that is no peer.</summary>
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public sealed class ServiceCommandTests : ThreeMembers
 {
     private const string Database = "database";

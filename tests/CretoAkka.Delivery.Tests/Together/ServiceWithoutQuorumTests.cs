@@ -5,7 +5,7 @@ using CretoAkka.Quorums;
 namespace CretoAkka.Delivery.Tests.Together;
 
 /// <summary>Node a has trouble with its members, and also with its database.</summary>
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 public sealed class ServiceWithoutQuorumTests : ThreeMembers
 {
     [Fact]

@@ -24,7 +24,7 @@ internal sealed class ServiceWorld : IWorld
         "circuit-breaker.backoff.factor = 2", "circuit-breaker.mode = observe-only",
     ];
 
-    // Each returns what its caller sees. D19 lets only a peer take outcomes and evidence, so those acts ask first.
+    // Each returns what its caller sees. Only a peer takes outcomes and evidence, so those acts ask first.
     private static readonly Dictionary<string, Func<ServiceWorld, string, int, object?>> ServiceActs = new()
     {
         ["query"] = (w, peer, _) => (w.A.GetState(peer), w.A.GetTimeout(peer), w.A.GetLatencyStats(peer, "kind")),
@@ -71,7 +71,7 @@ internal sealed class ServiceWorld : IWorld
 
     public ServiceWorld(List<Step> steps, int seed)
     {
-        // D9 lets the median peer cap a timeout, but not below base-timeout. So no timeout may be longer than that.
+        // The median peer caps a timeout, but not below base-timeout. So no timeout may be longer than that.
         var settings = steps.Where(step => step.Act == "set").Select(step => $"creto.{step.Peer}\n");
         _network = new()
         {

@@ -1,8 +1,8 @@
 namespace CretoAkka.Delivery.Tests.Together;
 
 /// <summary>Compares random runs with and without something that must make no difference.</summary>
-[Trait("Decision", "D13")]
-[Trait("Decision", "D19")]
+[Trait("Rule", "isolation-budget")]
+[Trait("Rule", "peers")]
 [Trait("Category", "CpuBound")]
 public sealed class TogetherProperties
 {

@@ -5,7 +5,7 @@ using CretoAkka.Quorums;
 namespace CretoAkka.Delivery.Tests.Together;
 
 /// <summary>Member b is proven faulty while an operator holds the only slot of the budget for the dead c.</summary>
-[Trait("Decision", "D17")]
+[Trait("Rule", "quarantine")]
 public sealed class WaitingLiarTests : ThreeMembers
 {
     private CircuitMode Mode => A.Circuits.GetStats("b").Mode;

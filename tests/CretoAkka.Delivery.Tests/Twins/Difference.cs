@@ -2,7 +2,7 @@ namespace CretoAkka.Delivery.Tests.Twins;
 
 /// <summary>
 /// The ways in which a peer's reference may differ from a remote reference. Each is a row of the table "Differences
-/// from Akka.Remote" in docs/differences.md, and the twin test allows no others.
+/// from Akka.Remote" in docs/messages.md, and the twin test allows no others.
 /// </summary>
 internal static class Difference
 {

@@ -10,7 +10,7 @@ namespace CretoAkka.Delivery.Tests.Twins;
 /// </summary>
 public sealed class TwinProperties(ITestOutputHelper output)
 {
-    private const string Heading = "# Differences from Akka.Remote";
+    private const string Heading = "## Differences from Akka.Remote";
 
     // A seed that hangs takes minutes to fail.
     private const int MaxFailures = 3;
@@ -48,7 +48,7 @@ public sealed class TwinProperties(ITestOutputHelper output)
     [Fact]
     public void The_manual_lists_exactly_the_differences_that_the_test_allows()
     {
-        var rows = File.ReadLines(WorkingCopy.PathOf("docs/differences.md"))
+        var rows = File.ReadLines(WorkingCopy.PathOf("docs/messages.md"))
             .SkipWhile(line => line != Heading)
             .SkipWhile(line => !line.StartsWith('|'))
             .TakeWhile(line => line.StartsWith('|'));

@@ -6,7 +6,7 @@ using Npgsql;
 namespace CretoAkka.EndToEnd.Tests.Database;
 
 /// <summary>Each request has its own DbContext, and disposes it as soon as its call has ended.</summary>
-[Trait("Decision", "D3")]
+[Trait("Rule", "outcomes")]
 public sealed class PooledConnectionTests
 {
     private const int PoolSize = 10;

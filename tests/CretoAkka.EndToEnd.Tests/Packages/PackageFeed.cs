@@ -87,7 +87,7 @@ public sealed class PackageFeed : IAsyncLifetime
     }
 
     private static bool IsOfSources(string file) =>
-        file is ".editorconfig" or "docs/package.md" or "CHANGELOG.md"
+        file is ".editorconfig" or "CHANGELOG.md"
         || file.StartsWith("src/", StringComparison.Ordinal) || file.StartsWith("hocon/", StringComparison.Ordinal);
 
     private Dictionary<string, string> Files(string ending) => Directory.EnumerateFiles(Folder, "*" + ending)

@@ -42,7 +42,7 @@ public sealed class ReproducibleTests : IDisposable
         var root = _folder.CreateSubdirectory(name).FullName;
         foreach (var file in new[]
         {
-            "src/Directory.Build.props", "src/Directory.Packages.props", "docs/package.md", "CHANGELOG.md",
+            "src/Directory.Build.props", "src/Directory.Packages.props", "src/README.md", "CHANGELOG.md",
             ".editorconfig"
         })
             Write(root, file, WorkingCopy.Read(file));

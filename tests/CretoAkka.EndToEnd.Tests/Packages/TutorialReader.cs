@@ -9,7 +9,7 @@ internal sealed class TutorialReader(PackageFeed feed) : IAsyncDisposable
 {
     private const string Page = "docs/tutorial.md";
 
-    private readonly Queue<Fence> _fences = new(Pages.Fences(Page, WorkingCopy.Read(Page)));
+    private readonly Queue<Fence> _fences = new(Pages.FencesOf(Page));
     private readonly Dictionary<string, ChildProcess> _nodes = [];
     private readonly NodeFiles _ports = new();
     private readonly string _root = Path.GetDirectoryName(feed.Clone)!;

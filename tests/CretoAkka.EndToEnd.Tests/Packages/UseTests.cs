@@ -46,7 +46,7 @@ public sealed class UseTests(PackageFeed feed)
     }
 
     [Fact]
-    [Trait("Decision", "D18")]
+    [Trait("Rule", "failure-detection")]
     public async Task The_program_of_the_README_runs_with_the_package()
     {
         var folder = await NewProgramAsync("with-package");
@@ -115,9 +115,9 @@ public sealed class UseTests(PackageFeed feed)
         await ReadmeAsync(folder, "dotnet add package");
     }
 
-    // Returns the only command with this prefix in the README or docs/package.md.
+    // Returns the only command with this prefix in the README or docs/node.md.
     private static string ShownCommand(string beginning) => Pages.FencesIn("sh")
-        .Where(fence => fence.Page is "README.md" or "docs/package.md")
+        .Where(fence => fence.Page is "README.md" or "docs/node.md")
         .SelectMany(fence => fence.Text.Split('\n'))
         .Single(line => line.StartsWith(beginning, StringComparison.Ordinal));
 

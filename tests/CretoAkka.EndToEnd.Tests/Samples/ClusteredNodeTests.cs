@@ -1,7 +1,7 @@
 namespace CretoAkka.EndToEnd.Tests.Samples;
 
 /// <summary>Three processes of the sample that takes its peers from an Akka.Cluster.</summary>
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public sealed class ClusteredNodeTests : IAsyncLifetime
 {
     private readonly int[] _ports = [NodeFiles.FreePort(), NodeFiles.FreePort(), NodeFiles.FreePort()];

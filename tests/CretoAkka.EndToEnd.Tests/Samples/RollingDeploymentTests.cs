@@ -5,7 +5,7 @@ namespace CretoAkka.EndToEnd.Tests.Samples;
 /// <summary>
 /// Three processes of the cluster sample are replaced one by one, each at a new port, while they send numbers.
 /// </summary>
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public sealed class RollingDeploymentTests : IAsyncLifetime
 {
     private const int SigKill = 9;

@@ -2,7 +2,7 @@ using NSec.Cryptography;
 
 namespace CretoAkka.Authentication.Tests;
 
-[Trait("Decision", "D32")]
+[Trait("Rule", "authentication")]
 public sealed class Ed25519PeerAuthenticatorTests
 {
     private static readonly (byte[] PrivateKey, byte[] PublicKey) A = Ed25519PeerAuthenticator.CreateKeyPair();

@@ -99,7 +99,7 @@ public sealed class InterceptorTests : HttpTest, IDisposable
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    [Trait("Decision", "D19")]
+    [Trait("Rule", "peers")]
     public async Task On_a_node_with_members_any_kind_of_call_creates_the_circuit_of_a_service(Kind kind)
     {
         Circuits.SetMembership(1, [Circuits.Self]);

@@ -6,7 +6,7 @@ using Grpc.Core;
 namespace CretoAkka.Grpc.Tests;
 
 /// <summary>Ten calls a second with a deadline of 500 ms. The client's timer runs in virtual time.</summary>
-[Trait("Decision", "D9")]
+[Trait("Rule", "timeouts")]
 public sealed class ShortDeadlineTests : IDisposable
 {
     private const double Never = 1e6;

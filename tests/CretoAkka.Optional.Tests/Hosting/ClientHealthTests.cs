@@ -6,7 +6,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace CretoAkka.Hosting.Tests;
 
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public sealed class ClientHealthTests : IDisposable
 {
     private readonly VirtualNetwork _network = new() { Seed = 1 };

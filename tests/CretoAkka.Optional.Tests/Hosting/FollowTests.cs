@@ -8,7 +8,7 @@ using Microsoft.Extensions.Configuration;
 namespace CretoAkka.Hosting.Tests;
 
 /// <summary>Files that change while a host runs.</summary>
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 [Trait("Category", "Long")]
 public sealed class FollowTests : IDisposable
 {

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace CretoAkka.Hosting.Tests;
 
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 public sealed class HealthTests
 {
     // n = 4, f = 1, Q = 3.
@@ -105,7 +105,7 @@ public sealed class HealthTests
     [Theory]
     [InlineData(false, "node-2 must restart, or else this process")]
     [InlineData(true, "This process must restart, or else node-2")]
-    [Trait("Decision", "D18")]
+    [Trait("Rule", "failure-detection")]
     public async Task An_akka_quarantine_is_reported_with_its_remedy(bool isByPeer, string remedy)
     {
         await using var node = await StartAsync("");

@@ -3,7 +3,7 @@ using CretoAkka.Configuration;
 
 namespace CretoAkka.Hosting.Tests;
 
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 public sealed class HoconFileTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("creto-");

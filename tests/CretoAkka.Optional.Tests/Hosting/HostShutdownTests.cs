@@ -6,7 +6,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace CretoAkka.Hosting.Tests;
 
-[Trait("Decision", "D27")]
+[Trait("Rule", "orderly-stop")]
 public sealed class HostShutdownTests
 {
     private const string Hook = "akka.coordinated-shutdown.run-by-clr-shutdown-hook";

@@ -5,7 +5,7 @@ using CretoAkka.Testing;
 
 namespace CretoAkka.Hosting.Tests;
 
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 public sealed class MisnamedSectionTests
 {
     [Theory]

@@ -7,7 +7,7 @@ using CretoAkka.Hosting.Layers;
 
 namespace CretoAkka.Hosting.Tests;
 
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 public sealed class OptionsTests
 {
     [Fact]

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Configuration;
 
 namespace CretoAkka.Hosting.Tests;
 
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 public sealed class SectionSourceTests : IDisposable
 {
     private readonly TemporaryDirectory _folder = new();

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Configuration;
 
 namespace CretoAkka.Hosting.Tests;
 
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 public sealed class SectionTests
 {
     [Theory]

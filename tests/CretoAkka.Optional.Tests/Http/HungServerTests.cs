@@ -4,7 +4,7 @@ using CretoAkka.Testing;
 namespace CretoAkka.Http.Tests;
 
 /// <summary>The name, the limit and the timeout of an HTTP peer whose server hangs.</summary>
-[Trait("Decision", "D6")]
+[Trait("Rule", "refusals")]
 public sealed class HungServerTests : IDisposable
 {
     private readonly VirtualNetwork _network = new() { Seed = 1 };

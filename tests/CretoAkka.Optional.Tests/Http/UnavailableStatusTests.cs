@@ -3,7 +3,7 @@ using CretoAkka.Testing;
 
 namespace CretoAkka.Http.Tests;
 
-[Trait("Decision", "D25")]
+[Trait("Rule", "health-checks")]
 public sealed class UnavailableStatusTests
 {
     [Theory]

@@ -22,7 +22,7 @@ public sealed class CircuitMemoryTests : IDisposable
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Fact]
-    [Trait("Decision", "D17")]
+    [Trait("Rule", "quarantine")]
     public async Task A_proven_liar_is_quarantined_after_a_restart_until_it_is_released()
     {
         using (var first = Start())
@@ -51,7 +51,7 @@ public sealed class CircuitMemoryTests : IDisposable
     }
 
     [Fact]
-    [Trait("Decision", "D4")]
+    [Trait("Rule", "open-period")]
     public async Task An_open_circuit_is_open_after_a_restart_with_its_back_off()
     {
         using (var first = Start())

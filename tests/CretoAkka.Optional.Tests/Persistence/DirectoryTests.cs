@@ -5,7 +5,7 @@ using CretoAkka.Testing;
 namespace CretoAkka.Persistence.Tests;
 
 /// <summary>Snapshots in a directory: damaged ones, and those of other versions.</summary>
-[Trait("Decision", "D17")]
+[Trait("Rule", "quarantine")]
 public sealed class DirectoryTests : RestartTest
 {
     private const string Prefix = "snapshot-node-1%2Fcreto-memory";
@@ -25,7 +25,7 @@ public sealed class DirectoryTests : RestartTest
     protected override string Store => $"creto.memory.directory = \"\"\"{Folder}\"\"\"";
 
     [Fact]
-    [Trait("Decision", "D19")]
+    [Trait("Rule", "peers")]
     public void A_peer_that_was_removed_while_open_is_still_open_after_a_restart()
     {
         using (var first = Start())

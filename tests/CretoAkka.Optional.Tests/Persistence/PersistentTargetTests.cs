@@ -7,7 +7,7 @@ using CretoAkka.Configuration;
 
 namespace CretoAkka.Persistence.Tests;
 
-[Trait("Decision", "D30")]
+[Trait("Rule", "confirmations")]
 public sealed class PersistentTargetTests
 {
     private const int Interrupted = 10;

@@ -6,7 +6,7 @@ using CretoAkka.Testing;
 namespace CretoAkka.Persistence.Tests;
 
 /// <summary>Snapshots in a store of Akka.Persistence that the application uses too.</summary>
-[Trait("Decision", "D17")]
+[Trait("Rule", "quarantine")]
 public sealed class PluginTests : RestartTest
 {
     private const string Id = "node-1/creto-memory";

@@ -6,7 +6,7 @@ using CretoAkka.Testing;
 namespace CretoAkka.Persistence.Tests;
 
 /// <summary>A node restarts while the circuit of a web service is open.</summary>
-[Trait("Decision", "D25")]
+[Trait("Rule", "health-checks")]
 public sealed class RememberedCircuitTests : RestartTest
 {
     protected override string Store => $"creto.memory.directory = \"\"\"{Folder}\"\"\"";

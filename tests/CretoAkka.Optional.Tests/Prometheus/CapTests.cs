@@ -9,7 +9,7 @@ public sealed class CapTests
     private const string State = "circuit_breaker_state{peer_id=\"other\"}";
 
     [Fact]
-    [Trait("Decision", "D22")]
+    [Trait("Rule", "names")]
     public async Task Peers_beyond_the_cap_are_summed_under_one_label()
     {
         using var world = new World(maxPeers: 2);

@@ -3,7 +3,7 @@ using CretoAkka.Metrics;
 
 namespace CretoAkka.Prometheus.Tests;
 
-[Trait("Decision", "D22")]
+[Trait("Rule", "names")]
 public sealed class CatalogueTests
 {
     private static readonly Dictionary<string, long> Weights = new() { ["self"] = 4, ["a"] = 2, ["b"] = 5, ["c"] = 2 };

@@ -6,7 +6,7 @@ using CretoAkka.Metrics;
 namespace CretoAkka.Prometheus.Tests;
 
 /// <summary>The first peers export all their series. The others export only the series that alerts need.</summary>
-[Trait("Decision", "D22")]
+[Trait("Rule", "names")]
 public sealed class DetailTests
 {
     private const string Neutral = "circuit_breaker_neutral_total";

@@ -6,7 +6,7 @@ namespace CretoAkka.Prometheus.Tests;
 public sealed class LifetimeTests
 {
     [Fact]
-    [Trait("Decision", "D22")]
+    [Trait("Rule", "names")]
     public async Task A_peer_that_leaves_takes_all_its_series_with_it_and_no_other()
     {
         using var world = new World();

@@ -9,7 +9,7 @@ using Client = Prometheus.Metrics;
 namespace CretoAkka.Prometheus.Tests;
 
 /// <summary>The application's own choice of meters, which prometheus-net adds to its default registry.</summary>
-[Trait("Decision", "D22")]
+[Trait("Rule", "names")]
 public sealed class MeterFilterTests
 {
     [Theory]

@@ -9,7 +9,7 @@ using OpenTelemetry.Metrics;
 namespace CretoAkka.Prometheus.Tests;
 
 /// <summary>The names under which the meter's values arrive in Prometheus by way of OpenTelemetry.</summary>
-[Trait("Decision", "D22")]
+[Trait("Rule", "names")]
 public sealed class OpenTelemetryTests
 {
     private const string Latency = "circuit_breaker_latency_seconds";

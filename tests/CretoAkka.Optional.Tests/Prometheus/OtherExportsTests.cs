@@ -12,7 +12,7 @@ namespace CretoAkka.Prometheus.Tests;
 public sealed class OtherExportsTests
 {
     [Fact]
-    [Trait("Decision", "D22")]
+    [Trait("Rule", "names")]
     public async Task The_meter_of_the_same_facts_is_not_exported_a_second_time()
     {
         using var world = new World();

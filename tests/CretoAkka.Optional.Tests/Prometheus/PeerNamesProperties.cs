@@ -22,7 +22,7 @@ public sealed class PeerNamesProperties
         select (name, string.Concat(name.AsSpan(0, at), [character], name.AsSpan(at + 1)));
 
     [Fact]
-    [Trait("Decision", "D22")]
+    [Trait("Rule", "names")]
     [Trait("Category", "Long")]
     public async Task Any_two_peers_have_series_of_their_own()
     {
@@ -45,7 +45,7 @@ public sealed class PeerNamesProperties
     [Theory]
     [InlineData("\n", "\\u000A")]
     [InlineData("\uD800", "\\uD800")]
-    [Trait("Decision", "D22")]
+    [Trait("Rule", "names")]
     public async Task A_name_that_reads_like_an_escape_is_not_the_peer_that_is_written_so(
         string escaped, string spelled)
     {
@@ -58,7 +58,7 @@ public sealed class PeerNamesProperties
     }
 
     [Fact]
-    [Trait("Decision", "D22")]
+    [Trait("Rule", "names")]
     public async Task Any_name_leaves_a_scrape_of_lines_that_can_be_read()
     {
         await Names.Seeded().SampleAsync(async name =>

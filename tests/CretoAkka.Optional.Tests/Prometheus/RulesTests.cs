@@ -4,7 +4,7 @@ using CretoAkka.Metrics;
 namespace CretoAkka.Prometheus.Tests;
 
 /// <summary>Recording rules and alerts, and the documentation of the rules, alerts and metrics.</summary>
-[Trait("Decision", "D22")]
+[Trait("Rule", "names")]
 public sealed partial class RulesTests
 {
     private const int PatienceMilliseconds = 10_000;
@@ -65,7 +65,7 @@ public sealed partial class RulesTests
     [Theory]
     [InlineData("rules.yml")]
     [InlineData("dashboard.json")]
-    [InlineData("README.md")]
+    [InlineData("../monitoring.md")]
     [InlineData("../runbook.md")]
     public void Every_metric_that_is_named_exists(string file)
     {
@@ -76,7 +76,8 @@ public sealed partial class RulesTests
     [Fact]
     public void Every_metric_is_explained() => Assert.All(
         PeerCatalogue.All.Select(m => m.Name).Concat(NodeCatalogue.All.Select(m => m.Name)),
-        name => Assert.Contains($"`{name["circuit_breaker_".Length..]}`", Read("README.md"), StringComparison.Ordinal));
+        name => Assert.Contains(
+            $"`{name["circuit_breaker_".Length..]}`", Read("../monitoring.md"), StringComparison.Ordinal));
 
     private static IEnumerable<string> Known() =>
         PeerCatalogue.All.Select(m => m.Name).Concat(NodeCatalogue.All.Select(m => m.Name))

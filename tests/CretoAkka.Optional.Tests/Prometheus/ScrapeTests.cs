@@ -15,7 +15,7 @@ public sealed class ScrapeTests
         WorkingCopy.PathOf("tests/CretoAkka.Optional.Tests/Prometheus/ExpectedScrape.txt");
 
     [Fact]
-    [Trait("Decision", "D22")]
+    [Trait("Rule", "names")]
     public async Task A_scrape_has_the_six_metrics_with_their_names_labels_and_values()
     {
         using var world = new World();
@@ -39,7 +39,7 @@ public sealed class ScrapeTests
     }
 
     [Fact]
-    [Trait("Decision", "D22")]
+    [Trait("Rule", "names")]
     public async Task A_peer_has_all_its_series_at_zero_from_its_start()
     {
         using var world = new World();
@@ -81,7 +81,7 @@ public sealed class ScrapeTests
     }
 
     [Fact]
-    [Trait("Decision", "D22")]
+    [Trait("Rule", "names")]
     public async Task A_circuit_that_starts_its_statistics_again_does_not_pull_a_counter_down_or_hold_it()
     {
         using var world = new World();

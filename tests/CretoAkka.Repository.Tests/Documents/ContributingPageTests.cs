@@ -2,21 +2,22 @@ using System.Text.RegularExpressions;
 
 namespace CretoAkka.Repository.Tests.Documents;
 
-/// <summary>The page for contributors names types that exist.</summary>
+/// <summary>The pages for contributors name types that exist.</summary>
 public sealed partial class ContributingPageTests
 {
     private const int PatienceMilliseconds = 10_000;
-    private const string Page = "docs/contributing.md";
+    private static readonly string[] Pages = ["docs/contributing.md", "src/CretoAkka/README.md"];
 
     private static readonly IReadOnlyList<string> Sources =
         [.. WorkingCopy.FilesIn("src", ".cs").Select(WorkingCopy.Read)];
 
-    public static TheoryData<string> Names => [.. NamesIn(WorkingCopy.Read(Page)).Distinct(StringComparer.Ordinal)];
+    public static TheoryData<string> Names =>
+        [.. Pages.Select(WorkingCopy.Read).SelectMany(NamesIn).Distinct(StringComparer.Ordinal)];
 
     [Theory]
     [MemberData(nameof(Names))]
     public void A_type_that_is_named_exists_and_has_the_member(string name) => Assert.True(
-        Exists(name), $"{Page} names {name}, which is nowhere in src.");
+        Exists(name), $"A page for contributors names {name}, which is nowhere in src.");
 
     private static bool Exists(string name)
     {

@@ -2,7 +2,7 @@ namespace CretoAkka.Repository.Tests.Documents;
 
 /// <summary>Runs the examples of one guide on a node that also uses the features of another.</summary>
 [Trait("Category", "Long")]
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public sealed class FeaturesTogetherTests
 {
     // None of the peers that the examples call is a member.
@@ -19,7 +19,7 @@ public sealed class FeaturesTogetherTests
     [Fact]
     public async Task The_examples_for_calls_run_on_a_node_with_members()
     {
-        var examples = Examples("docs/calls.md");
+        var examples = Examples("docs/calls.md")[..^2];
         var first = examples[0]
             .Replace("CretoConfiguration.Reference.ToConfig()", WithMembers, StringComparison.Ordinal);
 
@@ -34,7 +34,7 @@ public sealed class FeaturesTogetherTests
     public async Task The_example_for_HTTP_cuts_off_a_failing_server_on_a_node_with_members()
     {
         var port = NodeFiles.FreePort();
-        var example = Examples("docs/http.md")[0]
+        var example = Examples("docs/calls.md")[^2]
             .Replace("Create(\"node\")", $"Create(\"node\", {WithMembers})", StringComparison.Ordinal);
 
         var output = await RunAsync(Snippet.Joined([example, $$"""
@@ -54,7 +54,7 @@ public sealed class FeaturesTogetherTests
     [Fact]
     public async Task The_example_for_gRPC_cuts_off_a_missing_server_on_a_node_with_members()
     {
-        var example = Examples("docs/http.md")[1]
+        var example = Examples("docs/calls.md")[^1]
             .Replace("5002", $"{NodeFiles.FreePort()}", StringComparison.Ordinal)
             .Replace("ClientBase(calls);", "ClientBase(calls) { public CallInvoker Calls => CallInvoker; }",
                 StringComparison.Ordinal);
@@ -111,7 +111,7 @@ public sealed class FeaturesTogetherTests
     }
 
     private static string[] Examples(string page) =>
-        [.. Pages.Fences(page, WorkingCopy.Read(page)).Where(f => f.Language == "csharp").Select(f => f.Text)];
+        [.. Pages.FencesOf(page).Where(f => f.Language == "csharp").Select(f => f.Text)];
 
     private static async Task<IReadOnlyCollection<string>> RunAsync(Snippet snippet)
     {

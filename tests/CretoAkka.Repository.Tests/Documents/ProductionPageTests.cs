@@ -11,7 +11,7 @@ public sealed class ProductionPageTests
     [Fact]
     public void The_profiles_have_the_numbers_that_the_page_shows()
     {
-        var page = WorkingCopy.Read("docs/production.md");
+        var page = WorkingCopy.Read("docs/node.md");
         Assert.All(Profiles, profile => Assert.Contains(RowOf(profile) + "\n", page, StringComparison.Ordinal));
     }
 

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace CretoAkka.Repository.Tests.Documents;
 
-/// <summary>The page of rules, to which tests, code and other pages refer by number.</summary>
+/// <summary>The page of rules, to which tests, code and other pages refer by name.</summary>
 public sealed partial class SemanticsPageTests
 {
     private const int PatienceMilliseconds = 10_000;
@@ -10,23 +10,23 @@ public sealed partial class SemanticsPageTests
     private static readonly IReadOnlyList<string> Rules =
     [
         .. Heading().Matches(WorkingCopy.Read("docs/semantics.md"))
-            .Select(heading => $"D{heading.Groups["number"].Value}")
+            .Select(heading => heading.Groups["title"].Value.ToLowerInvariant().Replace(' ', '-'))
     ];
 
     [Fact]
-    public void Every_decision_that_a_test_names_has_a_heading() => Assert.Empty(
+    public void Every_rule_that_a_test_names_has_a_heading() => Assert.Empty(
         WorkingCopy.FilesIn("tests", ".cs")
             .SelectMany(file => Trait().Matches(WorkingCopy.Read(file)))
-            .Select(trait => trait.Groups["decision"].Value)
+            .Select(trait => trait.Groups["rule"].Value)
             .Except(Rules, StringComparer.Ordinal));
 
     [GeneratedRegex(
-        @"^### <a id=""d(?<number>\d+)""></a>D\k<number>\. \w",
+        @"^### (?<title>[\w -]+)",
         RegexOptions.ExplicitCapture | RegexOptions.Multiline,
         PatienceMilliseconds)]
     private static partial Regex Heading();
 
     [GeneratedRegex(
-        @"\[Trait\(""Decision"", ""(?<decision>D\d+)""\)\]", RegexOptions.ExplicitCapture, PatienceMilliseconds)]
+        @"\[Trait\(""Rule"", ""(?<rule>[^""]+)""\)\]", RegexOptions.ExplicitCapture, PatienceMilliseconds)]
     private static partial Regex Trait();
 }

@@ -73,7 +73,7 @@ internal sealed class Snippet
     /// <summary>Compiles a code block. The later files of the tutorial also get its replica.</summary>
     public static Snippet Of(Fence fence)
     {
-        var replica = Pages.Fences(fence.Page, WorkingCopy.Read(fence.Page)).LastOrDefault(other =>
+        var replica = Pages.FencesOf(fence.Page).LastOrDefault(other =>
             other.Line < fence.Line && other.Text.StartsWith("// Voting/Replica.cs\n", StringComparison.Ordinal));
         return new(fence.Text, fence.ToString(), replica?.Text ?? "");
     }

@@ -11,7 +11,7 @@ namespace CretoAkka.Tests.Attacks;
 public sealed class HalfDeadTests : VirtualNetworkTest
 {
     [Fact]
-    [Trait("Decision", "D18")]
+    [Trait("Rule", "failure-detection")]
     public void A_peer_that_answers_every_ping_and_drops_the_traffic_is_cut_off()
     {
         var (a, b) = Joined();
@@ -22,7 +22,7 @@ public sealed class HalfDeadTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D18")]
+    [Trait("Rule", "failure-detection")]
     public void A_peer_that_drops_a_fifth_of_the_traffic_and_acknowledges_every_marker_is_cut_off()
     {
         var (a, _) = Joined();
@@ -33,7 +33,7 @@ public sealed class HalfDeadTests : VirtualNetworkTest
     }
 
     [Theory]
-    [Trait("Decision", "D11")]
+    [Trait("Rule", "rate-limit")]
     [InlineData(true)]
     [InlineData(false)]
     public void A_peer_that_sends_votes_and_acknowledges_nothing_is_cut_off_and_its_votes_count(bool isSilent)
@@ -57,7 +57,7 @@ public sealed class HalfDeadTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D4")]
+    [Trait("Rule", "open-period")]
     public void A_peer_that_fails_right_after_every_recovery_is_cut_off_ever_longer()
     {
         var backoff = new BackoffPolicy(2, 8 * OpenTimeout, 0);
@@ -86,7 +86,7 @@ public sealed class HalfDeadTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D4")]
+    [Trait("Rule", "open-period")]
     public void A_peer_that_accepts_only_probes_and_pings_is_cut_off_most_of_the_time()
     {
         var rule = new FailureRateRule(0.5, 20, 0, TimeSpan.FromSeconds(30));

@@ -7,7 +7,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Tests.Attacks;
 
 /// <summary>A peer that fails often, but stays below the threshold of consecutive failures.</summary>
-[Trait("Decision", "D7")]
+[Trait("Rule", "trips")]
 public sealed class NearMissTests : VirtualNetworkTest
 {
     [Theory]

@@ -7,7 +7,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.Attacks;
 
 /// <summary>A peer that tries to inflate its adaptive timeout, and a peer that really needs a longer timeout.</summary>
-[Trait("Decision", "D9")]
+[Trait("Rule", "timeouts")]
 public sealed class StretchedTimeoutTests : VirtualNetworkTest
 {
     private static readonly AdaptiveTimeoutPolicy Adaptive = new() { BaseTimeout = TimeSpan.FromSeconds(2) };

@@ -6,7 +6,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Tests.Authentication;
 
 /// <summary>Sessions of nodes that prove who they are, and of nodes that cannot.</summary>
-[Trait("Decision", "D32")]
+[Trait("Rule", "authentication")]
 public sealed class AuthenticSessionTests : AuthenticNetworkTest
 {
     [Fact]

@@ -6,7 +6,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Tests.Authentication;
 
 /// <summary>Authentic messages of b with a byte changed, removed or added.</summary>
-[Trait("Decision", "D32")]
+[Trait("Rule", "authentication")]
 [Trait("Category", "CpuBound")]
 public sealed class HostileProofsProperties : AuthenticNetworkTest
 {

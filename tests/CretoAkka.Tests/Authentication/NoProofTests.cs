@@ -5,7 +5,7 @@ namespace CretoAkka.Tests.Authentication;
 public sealed class NoProofTests : VirtualNetworkTest
 {
     [Fact]
-    [Trait("Decision", "D17")]
+    [Trait("Rule", "quarantine")]
     public void Without_keys_a_message_has_no_proven_sender()
     {
         var (a, b) = Joined();

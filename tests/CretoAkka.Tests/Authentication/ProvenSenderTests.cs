@@ -7,7 +7,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.Authentication;
 
 /// <summary>Which peer is the proven sender of a message, whatever name the message carries.</summary>
-[Trait("Decision", "D17")]
+[Trait("Rule", "quarantine")]
 public sealed class ProvenSenderTests : AuthenticNetworkTest
 {
     [Theory]

@@ -8,7 +8,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Tests.Authentication;
 
 /// <summary>Authentic messages that are replayed.</summary>
-[Trait("Decision", "D32")]
+[Trait("Rule", "authentication")]
 public sealed class ReplayTests : AuthenticNetworkTest
 {
     [Theory]

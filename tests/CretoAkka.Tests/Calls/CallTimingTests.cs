@@ -31,7 +31,7 @@ public sealed class CallTimingTests
     }
 
     [Fact]
-    [Trait("Decision", "D9")]
+    [Trait("Rule", "timeouts")]
     public void Only_as_many_calls_of_a_tick_read_the_clock_as_there_are_samples()
     {
         var gate = Gate(TestSettings.Peer);
@@ -41,7 +41,7 @@ public sealed class CallTimingTests
     }
 
     [Fact]
-    [Trait("Decision", "D7")]
+    [Trait("Rule", "trips")]
     public void Every_call_reads_the_clock_if_slow_calls_count()
     {
         var rule = new SlowCallRule(Timeout, new FailureRateRule(0.5, 4, 10, Span: null));
@@ -49,7 +49,7 @@ public sealed class CallTimingTests
     }
 
     [Fact]
-    [Trait("Decision", "D3")]
+    [Trait("Rule", "outcomes")]
     public void Every_call_reads_the_clock_if_its_classifier_gets_how_long_it_took()
     {
         var took = TimeSpan.Zero;
@@ -70,7 +70,7 @@ public sealed class CallTimingTests
     /// each tick, and later callers take longer.
     /// </summary>
     [Theory]
-    [Trait("Decision", "D9")]
+    [Trait("Rule", "timeouts")]
     [InlineData(20, 0.2, false)]
     [InlineData(300, 2, false)]
     [InlineData(300, 30, false)]
@@ -117,7 +117,7 @@ public sealed class CallTimingTests
     }
 
     [Fact]
-    [Trait("Decision", "D5")]
+    [Trait("Rule", "probes")]
     public void A_deadline_is_never_early_and_at_most_a_tick_late()
     {
         var random = new Random(1);
@@ -134,7 +134,7 @@ public sealed class CallTimingTests
     }
 
     [Fact]
-    [Trait("Decision", "D5")]
+    [Trait("Rule", "probes")]
     public void A_deadline_of_an_operation_that_holds_its_thread_is_never_early_and_at_most_two_ticks_late()
     {
         var random = new Random(2);
@@ -152,7 +152,7 @@ public sealed class CallTimingTests
     }
 
     [Fact]
-    [Trait("Decision", "D5")]
+    [Trait("Rule", "probes")]
     public void An_untimed_operation_that_never_returns_fails_at_its_deadline()
     {
         var gate = Gate(TestSettings.Peer);
@@ -167,7 +167,7 @@ public sealed class CallTimingTests
     }
 
     [Fact]
-    [Trait("Decision", "D16")]
+    [Trait("Rule", "stand-ins")]
     public void The_last_answer_is_known_to_the_tick_though_no_call_is_timed()
     {
         var gate = Gate(TestSettings.Peer);
@@ -181,7 +181,7 @@ public sealed class CallTimingTests
     }
 
     [Fact]
-    [Trait("Decision", "D5")]
+    [Trait("Rule", "probes")]
     public void A_call_that_starts_after_the_last_sweep_is_cancelled()
     {
         _table.Close();

@@ -14,7 +14,7 @@ public sealed class CallTokenTests()
     [InlineData(true, 0.5, CircuitState.Open, 5, 0)]
     [InlineData(true, 0.45, CircuitState.Closed, 0, 5)]
     [InlineData(false, 5, CircuitState.Closed, 0, 5)]
-    [Trait("Decision", "D3")]
+    [Trait("Rule", "outcomes")]
     public async Task A_cancellation_is_a_timeout_only_with_the_option_and_after_its_time(
         bool hasOption, double after, CircuitState state, int timeouts, int neutral)
     {
@@ -32,7 +32,7 @@ public sealed class CallTokenTests()
     }
 
     [Fact]
-    [Trait("Decision", "D3")]
+    [Trait("Rule", "outcomes")]
     public async Task A_late_cancellation_is_a_timeout_also_if_the_operation_notices_it_first()
     {
         using var caller = new CancellationTokenSource();
@@ -54,7 +54,7 @@ public sealed class CallTokenTests()
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    [Trait("Decision", "D5")]
+    [Trait("Rule", "probes")]
     public void A_short_deadline_is_kept_although_the_node_started_with_a_long_one(bool byOptions)
     {
         Pass(4); // One sweep has run, and the next is far away.
@@ -70,7 +70,7 @@ public sealed class CallTokenTests()
     }
 
     [Fact]
-    [Trait("Decision", "D9")]
+    [Trait("Rule", "timeouts")]
     public void An_adaptive_timeout_that_is_turned_on_later_adapts_as_fast_as_from_the_start()
     {
         Circuits.UpdateSettings(Circuits.Settings.Default with { AdaptiveTimeout = new() });
@@ -81,7 +81,7 @@ public sealed class CallTokenTests()
     }
 
     [Fact]
-    [Trait("Decision", "D2")]
+    [Trait("Rule", "permits")]
     public async Task The_timeout_of_one_call_does_not_cancel_the_token_of_an_earlier_one()
     {
         var earlier = await Circuits.ExecuteAsync("b", token => new ValueTask<CancellationToken>(token));

@@ -8,7 +8,7 @@ public class CallerCancellationSpec : CircuitTestKit
     private static readonly PeerId Node2 = "node-2";
 
     [Fact]
-    [Trait("Decision", "D3")]
+    [Trait("Rule", "outcomes")]
     public async Task A_caller_that_cancels_reaches_an_operation_that_has_not_returned_yet()
     {
         using var caller = new CancellationTokenSource();
@@ -28,7 +28,7 @@ public class CallerCancellationSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D3")]
+    [Trait("Rule", "outcomes")]
     public async Task An_operation_that_cancels_its_own_caller_ends_as_cancelled_however_it_returns()
     {
         using var caller = new CancellationTokenSource();
@@ -50,7 +50,7 @@ public class CallerCancellationSpec : CircuitTestKit
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    [Trait("Decision", "D3")]
+    [Trait("Rule", "outcomes")]
     public async Task A_call_that_its_caller_cancelled_is_neutral_whatever_exception_the_driver_answers_with(
         bool isClassified)
     {
@@ -71,7 +71,7 @@ public class CallerCancellationSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D3")]
+    [Trait("Rule", "outcomes")]
     public async Task A_token_that_serves_many_calls_cancels_only_those_that_run()
     {
         using var caller = new CancellationTokenSource();

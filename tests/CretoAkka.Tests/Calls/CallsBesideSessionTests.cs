@@ -4,7 +4,7 @@ using CretoAkka.Core.Circuits;
 namespace CretoAkka.Tests.Calls;
 
 /// <summary>A peer whose session is healthy while its calls are not.</summary>
-[Trait("Decision", "D4")]
+[Trait("Rule", "open-period")]
 public sealed class CallsBesideSessionTests : IDisposable
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);

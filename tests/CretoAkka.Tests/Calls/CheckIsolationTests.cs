@@ -6,7 +6,7 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Tests.Calls;
 
-[Trait("Decision", "D25")]
+[Trait("Rule", "health-checks")]
 public sealed class CheckIsolationTests : IAsyncLifetime
 {
     private readonly ActorSystem _system = ActorSystem.Create("node", CretoConfiguration.Reference.WithText("""

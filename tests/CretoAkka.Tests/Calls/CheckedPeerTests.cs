@@ -5,7 +5,7 @@ using CretoAkka.Tests.Support;
 namespace CretoAkka.Tests.Calls;
 
 /// <summary>A peer that was added on first use, has a health check, and has gone.</summary>
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public sealed class CheckedPeerTests : CallingNodeTest
 {
     public CheckedPeerTests()

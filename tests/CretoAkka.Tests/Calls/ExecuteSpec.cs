@@ -37,7 +37,7 @@ public class ExecuteSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D6")]
+    [Trait("Rule", "refusals")]
     public async Task Refusal_arrives_in_the_task_with_peer_state_cause_and_retry_after_and_is_no_failure()
     {
         Fail(Node2, 3);
@@ -53,7 +53,7 @@ public class ExecuteSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D6")]
+    [Trait("Rule", "refusals")]
     public async Task A_half_open_refusal_waits_for_the_earliest_probe_deadline()
     {
         Fail(Node2, 3);
@@ -67,7 +67,7 @@ public class ExecuteSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D5")]
+    [Trait("Rule", "probes")]
     public async Task An_operation_that_ignores_its_token_is_cut_off_at_the_deadline()
     {
         var never = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -89,7 +89,7 @@ public class ExecuteSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D3")]
+    [Trait("Rule", "outcomes")]
     public async Task The_callers_cancellation_is_neutral()
     {
         using var caller = new CancellationTokenSource();
@@ -103,7 +103,7 @@ public class ExecuteSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D3")]
+    [Trait("Rule", "outcomes")]
     public async Task Classifiers_decide_which_outcomes_count()
     {
         var options = new CallOptions
@@ -120,7 +120,7 @@ public class ExecuteSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D20")]
+    [Trait("Rule", "local-pauses")]
     public async Task A_pause_of_the_process_voids_running_deadlines_instead_of_failing_the_peer()
     {
         var answer = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -137,7 +137,7 @@ public class ExecuteSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D2")]
+    [Trait("Rule", "permits")]
     public void A_permit_counts_once_and_a_default_permit_never_counts()
     {
         Assert.True(Circuits.TryAcquire(Node2, out var permit));
@@ -151,7 +151,7 @@ public class ExecuteSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D2")]
+    [Trait("Rule", "permits")]
     public void An_outcome_of_an_earlier_generation_changes_nothing()
     {
         Assert.True(Circuits.TryAcquire(Node2, out var success));

@@ -5,7 +5,7 @@ using CretoAkka.Tests.Support;
 namespace CretoAkka.Tests.Calls;
 
 /// <summary>The timeout of a call after fast calls have lowered its peer's adaptive timeout.</summary>
-[Trait("Decision", "D9")]
+[Trait("Rule", "timeouts")]
 public sealed class FittingTimeoutTests()
     : CallingNodeTest("creto.circuit-breaker.adaptive-timeout { base-timeout = 2s, shortens-calls = on }")
 {

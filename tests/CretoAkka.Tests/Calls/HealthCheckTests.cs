@@ -5,7 +5,7 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Calls;
 
-[Trait("Decision", "D25")]
+[Trait("Rule", "health-checks")]
 public sealed class HealthCheckTests : CallingNodeTest
 {
     private int _checks;

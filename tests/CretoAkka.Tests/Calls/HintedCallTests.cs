@@ -7,7 +7,7 @@ using CretoAkka.Tests.Support;
 namespace CretoAkka.Tests.Calls;
 
 /// <summary>Hints about a peer that only takes calls.</summary>
-[Trait("Decision", "D4")]
+[Trait("Rule", "open-period")]
 public sealed class HintedCallTests : CallingNodeTest
 {
     [Fact]
@@ -103,7 +103,7 @@ public sealed class HintedCallTests : CallingNodeTest
     }
 }
 
-[Trait("Decision", "D4")]
+[Trait("Rule", "open-period")]
 public sealed class ShortProbeIntervalTests() : CallingNodeTest("creto.session.probe-interval = 200ms")
 {
     [Fact]

@@ -7,7 +7,7 @@ using CretoAkka.Tests.Support;
 namespace CretoAkka.Tests.Calls;
 
 /// <summary>Calls to an open circuit while this node cannot reach a quorum.</summary>
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 public sealed class LastResortTests() : CallingNodeTest(ThreeMembers + "\ncreto.quorum.max-unknown-peers = 1")
 {
     private volatile Task<bool> _health = Task.FromResult(false);

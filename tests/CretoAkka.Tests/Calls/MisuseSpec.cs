@@ -43,7 +43,7 @@ public class MisuseSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D2")]
+    [Trait("Rule", "permits")]
     public void A_continuation_that_throws_does_not_count_the_call_twice()
     {
         var answer = new Source();
@@ -60,7 +60,7 @@ public class MisuseSpec : CircuitTestKit
     [InlineData(ValueTaskSourceStatus.Pending)]
     [InlineData(ValueTaskSourceStatus.Succeeded)]
     [InlineData(null)]
-    [Trait("Decision", "D6")]
+    [Trait("Rule", "refusals")]
     public async Task A_broken_value_task_fails_the_call_in_its_task_and_releases_the_permit(
         ValueTaskSourceStatus? status)
     {

@@ -3,7 +3,7 @@ using CretoAkka.Tests.Support;
 namespace CretoAkka.Tests.Calls;
 
 /// <summary>Operations that make calls themselves, on the thread whose cached slot is in use.</summary>
-[Trait("Decision", "D2")]
+[Trait("Rule", "permits")]
 public sealed class NestedCallTests() : CircuitTestKit(TestSettings.Peer)
 {
     private static readonly PeerId Peer = "nested";

@@ -5,7 +5,7 @@ using CretoAkka.Tests.Support;
 namespace CretoAkka.Tests.Calls;
 
 /// <summary>Ticks come every 100 ms. A gap of more than 250 ms is a pause.</summary>
-[Trait("Decision", "D20")]
+[Trait("Rule", "local-pauses")]
 public class PauseSpec : CircuitTestKit
 {
     private static readonly PeerId Node2 = "node-2";
@@ -71,7 +71,7 @@ public class PauseSpec : CircuitTestKit
 }
 
 /// <summary>Ticks come every 500 ms, so a gap of one tick is not a pause.</summary>
-[Trait("Decision", "D20")]
+[Trait("Rule", "local-pauses")]
 public class SlowTicksSpec() : CircuitTestKit(
     TestSettings.Peer with { RequestTimeout = TimeSpan.FromSeconds(5) })
 {

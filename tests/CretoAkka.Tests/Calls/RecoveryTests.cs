@@ -6,7 +6,7 @@ using CretoAkka.Tests.Support;
 namespace CretoAkka.Tests.Calls;
 
 /// <summary>The five rules by which calls and health checks bring a peer back.</summary>
-[Trait("Decision", "D25")]
+[Trait("Rule", "health-checks")]
 public sealed class RecoveryTests() : CallingNodeTest("""
     creto.circuit-breaker.peers {
       quick.timeout = 1s
@@ -173,7 +173,7 @@ public sealed class RecoveryTests() : CallingNodeTest("""
     }
 
     [Fact]
-    [Trait("Decision", "D8")]
+    [Trait("Rule", "reports")]
     public void Five_reported_failures_the_timeout_and_two_reported_successes_make_the_whole_cycle()
     {
         for (var i = 0; i < 5; i++)

@@ -6,7 +6,7 @@ using CretoAkka.Quorums;
 namespace CretoAkka.Tests.Calls;
 
 /// <summary>Node a has declared its members, and calls services that are none of them.</summary>
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public sealed class ServiceBesideMembersTests : IDisposable
 {
     private const string Database = "database";

@@ -31,7 +31,7 @@ public class SlotRetirementTests
     }
 
     [Fact]
-    [Trait("Decision", "D5")]
+    [Trait("Rule", "probes")]
     public void A_call_that_starts_while_its_slot_is_retired_still_times_out()
     {
         Beside(table =>

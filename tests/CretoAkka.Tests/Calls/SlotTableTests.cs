@@ -51,7 +51,7 @@ public class SlotTableTests
     }
 
     [Fact]
-    [Trait("Decision", "D5")]
+    [Trait("Rule", "probes")]
     public void A_caller_whose_context_takes_no_work_does_not_stop_the_sweep_for_the_others()
     {
         var before = SynchronizationContext.Current;
@@ -68,7 +68,7 @@ public class SlotTableTests
     }
 
     [Fact]
-    [Trait("Decision", "D20")]
+    [Trait("Rule", "local-pauses")]
     public void A_caller_does_not_wait_for_ever_where_every_sweep_is_late()
     {
         var call = Begin(_table, default).AwaitOperation(new(new TaskCompletionSource<int>().Task));
@@ -123,7 +123,7 @@ public class SlotTableTests
     }
 
     [Theory]
-    [Trait("Decision", "D20")]
+    [Trait("Rule", "local-pauses")]
     [InlineData(false, 1)]
     [InlineData(true, 3)]
     public void Only_under_a_debugger_does_every_pause_excuse_a_call(bool isDebugging, int excused)

@@ -7,7 +7,7 @@ namespace CretoAkka.Tests.Calls;
 /// <summary>
 /// Calls that succeed, but take 100 ms or more. The circuit opens when half of at least four calls are that slow.
 /// </summary>
-[Trait("Decision", "D7")]
+[Trait("Rule", "trips")]
 public sealed class SlowCallTests() : CircuitTestKit(TestSettings.Peer with
 {
     SlowCalls = new SlowCallRule(Limit, new FailureRateRule(0.5, 4, 10, Span: null)),

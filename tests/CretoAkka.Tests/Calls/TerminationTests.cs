@@ -34,7 +34,7 @@ public class TerminationTests
     }
 
     [Fact]
-    [Trait("Decision", "D10")]
+    [Trait("Rule", "modes")]
     public async Task A_very_long_forced_mode_is_held_without_an_error()
     {
         using var system = ActorSystem.Create("ages");

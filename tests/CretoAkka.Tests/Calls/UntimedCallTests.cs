@@ -16,7 +16,7 @@ public sealed class UntimedCallTests : CircuitTestKit
 
     [Theory]
     [MemberData(nameof(Paths))]
-    [Trait("Decision", "D3")]
+    [Trait("Rule", "outcomes")]
     public async Task Each_result_and_each_exception_reaches_the_caller_and_counts_once(bool hasOptions, int before)
     {
         await Succeed(before);
@@ -35,7 +35,7 @@ public sealed class UntimedCallTests : CircuitTestKit
 
     [Theory]
     [MemberData(nameof(Paths))]
-    [Trait("Decision", "D5")]
+    [Trait("Rule", "probes")]
     public async Task A_result_after_the_deadline_is_a_timeout_though_the_operation_never_waited(
         bool hasOptions, int before)
     {
@@ -53,7 +53,7 @@ public sealed class UntimedCallTests : CircuitTestKit
 
     [Theory]
     [MemberData(nameof(Paths))]
-    [Trait("Decision", "D20")]
+    [Trait("Rule", "local-pauses")]
     public async Task A_result_after_a_pause_reaches_the_caller_but_is_no_success(bool hasOptions, int before)
     {
         Pass(TestSettings.RequestTimeout);
@@ -70,7 +70,7 @@ public sealed class UntimedCallTests : CircuitTestKit
 
     [Theory]
     [MemberData(nameof(Paths))]
-    [Trait("Decision", "D2")]
+    [Trait("Rule", "permits")]
     public async Task A_result_of_an_earlier_generation_is_stale_and_the_next_one_counts(bool hasOptions, int before)
     {
         await Succeed(before);
@@ -86,7 +86,7 @@ public sealed class UntimedCallTests : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D7")]
+    [Trait("Rule", "trips")]
     public async Task A_slow_call_to_a_busy_peer_counts_as_slow()
     {
         await Succeed(Many);

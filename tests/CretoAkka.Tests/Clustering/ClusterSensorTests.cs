@@ -9,7 +9,7 @@ using CretoAkka.Quorums;
 namespace CretoAkka.Tests.Clustering;
 
 /// <summary>Three nodes of a real cluster on loopback.</summary>
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public sealed class ClusterSensorTests : ClusterTest
 {
     [Fact]
@@ -36,7 +36,7 @@ public sealed class ClusterSensorTests : ClusterTest
     }
 
     [Fact]
-    [Trait("Decision", "D12")]
+    [Trait("Rule", "isolation-budget")]
     [Trait("Category", "Long")]
     public void A_member_that_was_downed_still_counts_and_one_that_leaves_in_order_does_not()
     {

@@ -3,7 +3,7 @@ using Akka.Cluster;
 namespace CretoAkka.Tests.Clustering;
 
 /// <summary>A node has a cluster sensor with its default options, and may have declared its members too.</summary>
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 public sealed class DeclaredMembersTests : ClusterTest
 {
     [Theory]

@@ -8,7 +8,7 @@ using static Akka.Cluster.ClusterEvent;
 namespace CretoAkka.Tests.Clustering;
 
 /// <summary>The process of the member b is replaced by one at another address.</summary>
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 [Trait("Category", "Long")]
 public sealed class DeploymentTests : ClusterTest
 {

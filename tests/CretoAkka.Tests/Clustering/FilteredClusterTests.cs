@@ -9,7 +9,7 @@ using Akka.TestKit.Xunit2;
 namespace CretoAkka.Tests.Clustering;
 
 /// <summary>A cluster whose nodes accept only session messages and Akka.Cluster's own messages.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 [Trait("Category", "Long")]
 public sealed class FilteredClusterTests : TestKit
 {
@@ -61,7 +61,7 @@ public sealed class FilteredClusterTests : TestKit
         AwaitAssert(() => Assert.Equal(3 * 2, Answered.All.Count(detector => detector.Heartbeats > 3)), Patience);
     }
 
-    private static string FirstSnippet() => WorkingCopy.Read("docs/security.md").Split("```hocon")[1].Split("```")[0];
+    private static string FirstSnippet() => WorkingCopy.Read("docs/network.md").Split("```hocon")[1].Split("```")[0];
 
     protected override void AfterAll()
     {

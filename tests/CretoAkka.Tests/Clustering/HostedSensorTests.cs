@@ -11,7 +11,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace CretoAkka.Tests.Clustering;
 
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 [Trait("Category", "Long")]
 public sealed class HostedSensorTests
 {

@@ -3,7 +3,7 @@ using CretoAkka.Clustering;
 
 namespace CretoAkka.Tests.Clustering;
 
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public sealed class MemberTableTests
 {
     private static readonly Address Home = Address.Parse("akka.tcp://net@127.0.0.1:1");

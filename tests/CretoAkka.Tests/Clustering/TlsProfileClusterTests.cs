@@ -4,7 +4,7 @@ using CretoAkka.Configuration;
 
 namespace CretoAkka.Tests.Clustering;
 
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class TlsProfileClusterTests
 {
     // The profile's untrusted mode is the subject here, so the nodes need no certificates.

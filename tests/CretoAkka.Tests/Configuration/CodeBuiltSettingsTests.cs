@@ -6,7 +6,7 @@ using CretoAkka.Core.Quorums;
 
 namespace CretoAkka.Tests.Configuration;
 
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 public sealed class CodeBuiltSettingsTests
 {
     private const string Circuits = "creto.circuit-breaker.";

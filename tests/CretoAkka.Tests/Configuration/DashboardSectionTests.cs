@@ -2,7 +2,7 @@ using CretoAkka.Configuration;
 
 namespace CretoAkka.Tests.Configuration;
 
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 public sealed class DashboardSectionTests
 {
     private const string Token = "a-secret-of-many-characters";

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace CretoAkka.Tests.Configuration;
 
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 public sealed class FileWatchTests
 {
     [Fact]

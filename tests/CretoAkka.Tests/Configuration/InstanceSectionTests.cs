@@ -2,7 +2,7 @@ using CretoAkka.Configuration;
 
 namespace CretoAkka.Tests.Configuration;
 
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 public sealed class InstanceSectionTests
 {
     private const string Text = """

@@ -6,7 +6,7 @@ using CretoAkka.Configuration;
 namespace CretoAkka.Tests.Configuration;
 
 /// <summary>A node's name is known only once its actor system exists.</summary>
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 public sealed class MembersWithoutThisNodeTests
 {
     private const string Members = "creto.quorum.members { node-2 = 1, node-1 = 1 }";

@@ -14,7 +14,7 @@ public sealed class PeerSectionTests
 
     [Theory]
     [MemberData(nameof(HostileNames))]
-    [Trait("Decision", "D22")]
+    [Trait("Rule", "names")]
     public void A_peer_may_have_any_name(string name)
     {
         var settings = Texts.Read($$"""creto.circuit-breaker.peers { {{Printable.Quote(name)}} { timeout = 7s } }""");
@@ -26,7 +26,7 @@ public sealed class PeerSectionTests
 
     [Theory]
     [MemberData(nameof(HostileNames))]
-    [Trait("Decision", "D22")]
+    [Trait("Rule", "names")]
     public void A_hostile_name_is_shown_on_one_line_that_reads_back_the_same(string name)
     {
         var configuration = Texts.Over($$"""creto.circuit-breaker.peers.{{Printable.Quote(name)}}.timeout = 7s""");
@@ -40,7 +40,7 @@ public sealed class PeerSectionTests
     [Theory]
     [InlineData("")]
     [InlineData("too long")]
-    [Trait("Decision", "D22")]
+    [Trait("Rule", "names")]
     public void A_name_of_no_or_too_many_characters_is_refused(string name)
     {
         var written = name.Length == 0 ? name : new string('x', 257);
@@ -63,7 +63,7 @@ public sealed class PeerSectionTests
     }
 
     [Fact]
-    [Trait("Decision", "D21")]
+    [Trait("Rule", "settings")]
     public void A_peer_overrides_some_keys_and_inherits_the_others()
     {
         var settings = Texts.Read("""
@@ -93,7 +93,7 @@ public sealed class PeerSectionTests
     }
 
     [Fact]
-    [Trait("Decision", "D19")]
+    [Trait("Rule", "peers")]
     public void Two_peers_at_one_address_are_refused_in_a_file_and_in_code()
     {
         const string sentence = "creto.circuit-breaker.peers.c.address is \"akka.tcp://sys@host:1/user/a\"; "
@@ -118,7 +118,7 @@ public sealed class PeerSectionTests
     }
 
     [Fact]
-    [Trait("Decision", "D18")]
+    [Trait("Rule", "failure-detection")]
     public void Without_a_key_of_its_own_a_peer_has_a_session_where_sessions_are_enabled()
     {
         var settings = Texts.Read(
@@ -133,7 +133,7 @@ public sealed class PeerSectionTests
     [InlineData("a.b")]
     [InlineData("sla/sh")]
     [InlineData("節点二")]
-    [Trait("Decision", "D22")]
+    [Trait("Rule", "names")]
     public void A_hostile_name_survives_Akkas_own_parser(string name)
     {
         var config = ConfigurationFactory.ParseString(

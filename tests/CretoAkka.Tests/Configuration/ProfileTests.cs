@@ -4,7 +4,7 @@ using CretoAkka.Configuration;
 
 namespace CretoAkka.Tests.Configuration;
 
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 public sealed class ProfileTests
 {
     public static readonly TheoryData<string, int, double, int, double> Profiles = new()

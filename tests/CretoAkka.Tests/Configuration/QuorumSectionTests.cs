@@ -5,7 +5,7 @@ using CretoAkka.Core.Quorums;
 
 namespace CretoAkka.Tests.Configuration;
 
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 public sealed class QuorumSectionTests
 {
     private const string NameRange = "expected a peer's name of 1 to 256 characters.";
@@ -90,7 +90,7 @@ public sealed class QuorumSectionTests
 
     [Theory]
     [MemberData(nameof(PeerSectionTests.HostileNames), MemberType = typeof(PeerSectionTests))]
-    [Trait("Decision", "D22")]
+    [Trait("Rule", "names")]
     public void A_member_may_have_any_name_and_is_shown_with_its_origin_in_a_form_that_reads_back(string name)
     {
         var configuration = Texts.Over($$"""creto.quorum.members { {{Printable.Quote(name)}} = 7 }""");
@@ -109,7 +109,7 @@ public sealed class QuorumSectionTests
     [InlineData("node-1")]
     [InlineData("a.b")]
     [InlineData("節点二")]
-    [Trait("Decision", "D22")]
+    [Trait("Rule", "names")]
     public void A_members_name_survives_Akkas_own_parser(string name)
     {
         var config = ConfigurationFactory.ParseString(
@@ -121,7 +121,7 @@ public sealed class QuorumSectionTests
     [Theory]
     [InlineData(0)]
     [InlineData(257)]
-    [Trait("Decision", "D22")]
+    [Trait("Rule", "names")]
     public void A_name_of_no_or_too_many_characters_is_refused(int length)
     {
         var sentence = Texts.Sentence($$"""creto.quorum.members { "{{new string('x', length)}}" = 1 }""");

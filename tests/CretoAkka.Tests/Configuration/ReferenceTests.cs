@@ -6,7 +6,7 @@ using CretoAkka.Core.Latency;
 
 namespace CretoAkka.Tests.Configuration;
 
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 public sealed class ReferenceTests
 {
     private static readonly string[] Lines = File.ReadAllLines(Texts.Shipped("reference.conf"));

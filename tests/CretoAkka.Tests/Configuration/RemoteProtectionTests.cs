@@ -10,7 +10,7 @@ using CretoAkka.Tests.Support.Virtual;
 namespace CretoAkka.Tests.Configuration;
 
 /// <summary>Nodes with signing keys, over real Akka.Remote.</summary>
-[Trait("Decision", "D32")]
+[Trait("Rule", "authentication")]
 [Trait("Category", "Long")]
 public sealed class RemoteProtectionTests
 {

@@ -6,7 +6,7 @@ using CretoAkka.Tests.Support;
 namespace CretoAkka.Tests.Configuration;
 
 /// <summary>Replacing all settings of a running node.</summary>
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 public sealed class ReplaceSettingsSpec() : CircuitTestKit(Texts.Read(Before))
 {
     private const string Before = """

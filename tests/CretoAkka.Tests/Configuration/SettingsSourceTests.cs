@@ -5,7 +5,7 @@ using CretoAkka.Configuration;
 namespace CretoAkka.Tests.Configuration;
 
 /// <summary>A node reads its settings from a file when it starts, and again at each reload.</summary>
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 public sealed class SettingsSourceTests : IDisposable
 {
     private const string UnusedRate = "creto.circuit-breaker.failure-rate.rate = 0.3\n";

@@ -9,7 +9,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.Configuration;
 
 /// <summary>Settings that change while the node runs.</summary>
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 public sealed class UpdateSettingsSpec() : CircuitTestKit(TestSettings.Peer with
 {
     AdaptiveTimeout = new AdaptiveTimeoutPolicy { BaseTimeout = TimeSpan.FromSeconds(2) },
@@ -92,7 +92,7 @@ public sealed class UpdateSettingsSpec() : CircuitTestKit(TestSettings.Peer with
     }
 
     [Fact]
-    [Trait("Decision", "D9")]
+    [Trait("Rule", "timeouts")]
     public void An_adaptive_timeout_uses_the_new_settings_and_keeps_its_samples()
     {
         for (var i = 0; i < 10; i++)
@@ -117,7 +117,7 @@ public sealed class UpdateSettingsSpec() : CircuitTestKit(TestSettings.Peer with
     }
 
     [Fact]
-    [Trait("Decision", "D9")]
+    [Trait("Rule", "timeouts")]
     public void A_timeout_that_becomes_adaptive_later_loses_no_sample()
     {
         var all = Circuits.Settings.Default;
@@ -133,7 +133,7 @@ public sealed class UpdateSettingsSpec() : CircuitTestKit(TestSettings.Peer with
     }
 
     [Fact]
-    [Trait("Decision", "D9")]
+    [Trait("Rule", "timeouts")]
     public void After_the_sample_count_changes_the_timeout_stays_until_there_are_enough_samples_again()
     {
         for (var i = 0; i < 10; i++)

@@ -8,7 +8,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Tests.Detection;
 
 /// <summary>How soon an unresponsive peer is cut off, and which peers must not be cut off.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class DetectionTests : VirtualNetworkTest
 {
     private static readonly TimeSpan Least = TestSettings.Of(Peer).Session.MinTimeout;
@@ -49,7 +49,7 @@ public sealed class DetectionTests : VirtualNetworkTest
     }
 
     [Theory]
-    [Trait("Decision", "D9")]
+    [Trait("Rule", "timeouts")]
     [InlineData(true)]
     [InlineData(false)]
     public void A_timeout_that_starts_at_ten_seconds_follows_the_peer_after_one_busy_or_idle(bool isBusy)

@@ -12,7 +12,7 @@ namespace CretoAkka.Tests.Detection;
 /// A hint about a peer, from Akka.Remote or elsewhere, triggers an early ping. Only a lost connection opens the
 /// circuit.
 /// </summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class HintTests : VirtualNetworkTest
 {
     private static readonly Address Here = Address.Parse("akka.tcp://a@a:1");

@@ -9,7 +9,7 @@ namespace CretoAkka.Tests.Detection;
 public sealed class OpenPeerTests : VirtualNetworkTest
 {
     [Fact]
-    [Trait("Decision", "D4")]
+    [Trait("Rule", "open-period")]
     public void An_open_peer_is_pinged_at_the_probe_interval_which_doubles_from_trip_to_trip_up_to_five_times_that()
     {
         var (a, _) = Joined();
@@ -31,7 +31,7 @@ public sealed class OpenPeerTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D4")]
+    [Trait("Rule", "open-period")]
     public void An_answered_ping_ends_the_open_period_early_and_silence_does_not()
     {
         var (a, _) = Joined();
@@ -49,8 +49,8 @@ public sealed class OpenPeerTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D4")]
-    [Trait("Decision", "D11")]
+    [Trait("Rule", "open-period")]
+    [Trait("Rule", "rate-limit")]
     public void Messages_from_an_open_peer_bring_one_ping_forward_and_leave_the_circuit_open()
     {
         var (a, b) = Joined();
@@ -66,7 +66,7 @@ public sealed class OpenPeerTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D11")]
+    [Trait("Rule", "rate-limit")]
     public void A_message_from_an_open_peer_is_delivered_and_acknowledged()
     {
         var (a, b) = Joined();
@@ -82,7 +82,7 @@ public sealed class OpenPeerTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D18")]
+    [Trait("Rule", "failure-detection")]
     public void Half_open_begins_with_a_ping_after_the_address_was_resolved_again_and_data_only_follows_its_answer()
     {
         var (a, _) = Joined();
@@ -104,7 +104,7 @@ public sealed class OpenPeerTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D15")]
+    [Trait("Rule", "queues")]
     public void Recovery_is_announced_before_the_backlog_is_drained_at_its_rate_in_order()
     {
         var (a, b) = Joined();
@@ -131,7 +131,7 @@ public sealed class OpenPeerTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D15")]
+    [Trait("Rule", "queues")]
     public void Order_is_kept_through_open_half_open_and_closed()
     {
         var (a, b) = Joined();

@@ -5,7 +5,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.Detection;
 
 /// <summary>Failure detection after this node's own process was paused.</summary>
-[Trait("Decision", "D20")]
+[Trait("Rule", "local-pauses")]
 public sealed class OwnPauseTests : VirtualNetworkTest
 {
     [Theory]

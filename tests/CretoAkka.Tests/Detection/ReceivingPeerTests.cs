@@ -5,7 +5,7 @@ using CretoAkka.Tests.Support.Virtual;
 namespace CretoAkka.Tests.Detection;
 
 /// <summary>The session from a to b has failed, and b acknowledges messages again before its circuit closes.</summary>
-[Trait("Decision", "D14")]
+[Trait("Rule", "rate-limit")]
 public sealed class ReceivingPeerTests : IDisposable
 {
     private const int Megabyte = 100;

@@ -18,7 +18,7 @@ public sealed class RecoveredPeerTests : VirtualNetworkTest
     }
 
     [Theory]
-    [Trait("Decision", "D9")]
+    [Trait("Rule", "timeouts")]
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(4)]
@@ -33,7 +33,7 @@ public sealed class RecoveredPeerTests : VirtualNetworkTest
     }
 
     [Theory]
-    [Trait("Decision", "D9")]
+    [Trait("Rule", "timeouts")]
     [InlineData(1)]
     [InlineData(9)]
     [InlineData(100)]
@@ -49,7 +49,7 @@ public sealed class RecoveredPeerTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D4")]
+    [Trait("Rule", "open-period")]
     [Trait("Category", "Long")]
     public void A_long_outage_does_not_lengthen_a_short_one_a_few_minutes_later()
     {
@@ -67,7 +67,7 @@ public sealed class RecoveredPeerTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D10")]
+    [Trait("Rule", "modes")]
     public void After_a_reset_a_peer_is_asked_as_often_as_after_its_first_trip()
     {
         Cut(true);

@@ -7,7 +7,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Tests.Detection;
 
 /// <summary>Rate-limited sending to a peer whose circuit is open.</summary>
-[Trait("Decision", "D14")]
+[Trait("Rule", "rate-limit")]
 public sealed class TrickleTests : VirtualNetworkTest
 {
     private static readonly TimeSpan Refill = Ms(250);

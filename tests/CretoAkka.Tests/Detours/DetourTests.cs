@@ -10,7 +10,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Tests.Detours;
 
 /// <summary>The two ends of a detour.</summary>
-[Trait("Decision", "D26")]
+[Trait("Rule", "detours")]
 public sealed class DetourTests : DetourNetworkTest
 {
     [Theory]

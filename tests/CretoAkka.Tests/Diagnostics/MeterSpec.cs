@@ -7,7 +7,7 @@ using CretoAkka.Tests.Support;
 namespace CretoAkka.Tests.Diagnostics;
 
 /// <summary>The measurements that a meter listener receives.</summary>
-[Trait("Decision", "D22")]
+[Trait("Rule", "names")]
 public sealed class MeterSpec : CircuitTestKit
 {
     private const string Node = "metered";

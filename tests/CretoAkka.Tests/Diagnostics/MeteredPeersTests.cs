@@ -5,7 +5,7 @@ using CretoAkka.Metrics;
 namespace CretoAkka.Tests.Diagnostics;
 
 /// <summary>Which peers get their own tag, and on which metrics.</summary>
-[Trait("Decision", "D22")]
+[Trait("Rule", "names")]
 public sealed class MeteredPeersTests
 {
     private const string Trips = "circuit_breaker_trips_total";

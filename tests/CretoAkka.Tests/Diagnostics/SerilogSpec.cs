@@ -9,7 +9,7 @@ using Serilog.Formatting.Display;
 namespace CretoAkka.Tests.Diagnostics;
 
 /// <summary>The library's log as Akka.Logger.Serilog writes it, with peer names that an attacker may choose.</summary>
-[Trait("Decision", "D22")]
+[Trait("Rule", "names")]
 public sealed class SerilogSpec() : TestKit("""
     akka {
       loglevel = INFO

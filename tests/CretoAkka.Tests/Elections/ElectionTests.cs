@@ -7,9 +7,9 @@ using static ActorRaft.RaftProtocol;
 
 namespace CretoAkka.Tests.Elections;
 
-/// <summary>The sample ActorRaft on circuits, with the settings of docs/raft.md.</summary>
-[Trait("Decision", "D23")]
-[Trait("Decision", "D26")]
+/// <summary>The sample ActorRaft on circuits, with the settings of its README.</summary>
+[Trait("Rule", "advice")]
+[Trait("Rule", "detours")]
 [Trait("Category", "CpuBound")]
 public class ElectionTests
 {
@@ -272,8 +272,8 @@ public class ElectionTests
 
 /// <summary>The same tests with fifty seeds.</summary>
 /// <remarks>A subclass with a trait of its own inherits none.</remarks>
-[Trait("Decision", "D23")]
-[Trait("Decision", "D26")]
+[Trait("Rule", "advice")]
+[Trait("Rule", "detours")]
 [Trait("Category", "CpuBound")]
 [Trait("Category", "Release")]
 public sealed class LongElectionTests : ElectionTests

@@ -4,7 +4,7 @@ namespace CretoAkka.Tests.Elections;
 
 /// <summary>How soon the sample's Raft replaces its leader, beside rivals on plain Tells.</summary>
 /// <remarks><see cref="LongFailoverTests"/> prints the table of docs/performance.md.</remarks>
-[Trait("Decision", "D23")]
+[Trait("Rule", "advice")]
 [Trait("Category", "CpuBound")]
 public class FailoverTests(ITestOutputHelper output)
 {
@@ -98,7 +98,7 @@ public class FailoverTests(ITestOutputHelper output)
 
 /// <summary>The same tests with fifty seeds.</summary>
 /// <remarks>A subclass with a trait of its own inherits none.</remarks>
-[Trait("Decision", "D23")]
+[Trait("Rule", "advice")]
 [Trait("Category", "CpuBound")]
 [Trait("Category", "Release")]
 public sealed class LongFailoverTests(ITestOutputHelper output) : FailoverTests(output)

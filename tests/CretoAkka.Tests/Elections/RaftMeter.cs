@@ -62,7 +62,7 @@ internal sealed class RaftMeter
 internal sealed record RaftOutcome(
     TimeSpan Unavailable, TimeSpan Behind, TimeSpan Latency, double KilobytesPerSecond, int Stalls)
 {
-    /// <summary>Allows for the small losses that docs/performance.md names.</summary>
+    /// <summary>Allows for the small losses that the benchmarks' README names.</summary>
     public bool IsClearlyWorseThan(RaftOutcome other)
     {
         // A group that has gone on committing has more to catch up on.

@@ -3,7 +3,7 @@ using static ActorRaft.RaftProtocol;
 
 namespace CretoAkka.Tests.Elections;
 
-/// <summary>Compares the sample's Raft on circuits, set up as docs/raft.md says, with plain Tells.</summary>
+/// <summary>Compares the sample's Raft on circuits, set up as its README says, with plain Tells.</summary>
 [Trait("Category", "CpuBound")]
 public sealed class RaftProperties(ITestOutputHelper output)
 {

@@ -40,6 +40,6 @@ internal enum RaftKind
     /// <summary>Plain Tells. The followers stand in turn as soon as their leader's connection ends.</summary>
     PlainWatchingConnections,
 
-    /// <summary>Circuits, with the settings and the advice of docs/raft.md.</summary>
+    /// <summary>Circuits, with the settings and the advice of the sample's README.</summary>
     Guide,
 }

@@ -16,7 +16,7 @@ internal sealed class VirtualRaft : IDisposable
 {
     /// <summary>The first block of settings in the guide, which is the one that a reader copies.</summary>
     public static readonly string GuideHocon =
-        Pages.Fences("docs/raft.md", WorkingCopy.Read("docs/raft.md")).First(fence => fence.Language == "hocon").Text;
+        Pages.FencesOf("src/samples/ActorRaft/README.md").First(fence => fence.Language == "hocon").Text;
 
     private static readonly TimeSpan Patience = Seconds(30);
 

@@ -3,7 +3,7 @@ using CretoAkka.Tests.Support.Virtual;
 
 namespace CretoAkka.Tests.FlowControl;
 
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 [Trait("Category", "CpuBound")]
 public sealed class BulkLatencyTests
 {

@@ -8,7 +8,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Tests.FlowControl;
 
 /// <summary>Bulk messages are sent when nothing else is waiting, and do not delay votes.</summary>
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class BulkTests : VirtualNetworkTest
 {
     private const int Chunk = 15_000;

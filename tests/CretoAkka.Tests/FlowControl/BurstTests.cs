@@ -5,7 +5,7 @@ namespace CretoAkka.Tests.FlowControl;
 
 /// <summary>A proposer sends blocks over a long link of 100 Mbit/s, and only votes in between.</summary>
 /// <remarks>Plain Tells need half a round trip, and the time that the bytes take on the link.</remarks>
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class BurstTests : IDisposable
 {
     private const int Megabyte = 1_000_000;

@@ -11,7 +11,7 @@ namespace CretoAkka.Tests.FlowControl;
 /// A sender with a full window waits for one round trip, and not for a delayed acknowledgement. The latency here is
 /// zero, so the whole transfer takes one step of the network.
 /// </summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class FullWindowTests : VirtualNetworkTest
 {
     private const int Window = 128 * 1024;
@@ -75,7 +75,7 @@ public sealed class FullWindowTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D15")]
+    [Trait("Rule", "queues")]
     public void A_bulk_message_is_acknowledged_at_once_because_the_next_one_may_wait_for_that()
     {
         var (a, b) = AtOnce();

@@ -6,7 +6,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.FlowControl;
 
-[Trait("Decision", "D31")]
+[Trait("Rule", "replies")]
 public sealed class LargeReplyTests
 {
     [Fact]

@@ -6,7 +6,7 @@ using CretoAkka.Tests.Support.Virtual;
 namespace CretoAkka.Tests.FlowControl;
 
 /// <summary>Transfers that take several times <c>max-queue-time</c>.</summary>
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class SlowTransferTests : IDisposable
 {
     private const int ChunkBytes = 50_000;

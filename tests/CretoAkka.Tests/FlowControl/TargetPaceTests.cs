@@ -7,7 +7,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.FlowControl;
 
 /// <summary>The target confirms each message, but takes longer for it than the session's shortest timeout.</summary>
-[Trait("Decision", "D30")]
+[Trait("Rule", "confirmations")]
 public sealed class TargetPaceTests : IDisposable
 {
     private readonly VirtualNetwork _network = new() { Seed = 1, Hocon = "creto.session.ack = processed" };

@@ -20,7 +20,7 @@ public sealed class WindowTests : VirtualNetworkTest
     [InlineData(1100)]
     [InlineData(20_000)]
     [InlineData(40_000)]
-    [Trait("Decision", "D18")]
+    [Trait("Rule", "failure-detection")]
     public void A_frame_carries_at_most_128_messages_and_76_KiB_and_a_larger_message_alone(int size)
     {
         var (a, b) = Joined();
@@ -42,7 +42,7 @@ public sealed class WindowTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D18")]
+    [Trait("Rule", "failure-detection")]
     public void A_burst_of_messages_fills_frames_while_the_circuit_is_closed()
     {
         var (a, b) = Joined(settings: Roomy());
@@ -59,7 +59,7 @@ public sealed class WindowTests : VirtualNetworkTest
     [InlineData(50_000, 5)]
     [InlineData(0, 1)] // No node announces such a limit, so frames get their smallest size.
     [InlineData(-1, 1)]
-    [Trait("Decision", "D18")]
+    [Trait("Rule", "failure-detection")]
     public void Frames_to_a_fast_peer_grow_to_76_KiB_or_to_what_it_says_that_it_takes(int? said, int messages)
     {
         Network.Wire("b", "a").Carries = m => [m is Welcome w ? w with { MaxBytes = said ?? w.MaxBytes } : m];
@@ -75,7 +75,7 @@ public sealed class WindowTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D18")]
+    [Trait("Rule", "failure-detection")]
     public void A_forged_tiny_limit_does_not_make_chunks_tiny()
     {
         Network.Wire("b", "a").Carries = m => [m is Welcome w ? w with { MaxBytes = 100 } : m];
@@ -90,7 +90,7 @@ public sealed class WindowTests : VirtualNetworkTest
     [Theory]
     [InlineData(false, 1)]
     [InlineData(true, 0)]
-    [Trait("Decision", "D18")]
+    [Trait("Rule", "failure-detection")]
     public void An_acknowledgement_waits_for_an_announced_frame_but_only_for_50_ms(bool isFollowed, int atOnce)
     {
         SetLatency(Ms(10));
@@ -106,7 +106,7 @@ public sealed class WindowTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D18")]
+    [Trait("Rule", "failure-detection")]
     public void The_announced_frame_releases_the_acknowledgement_of_both()
     {
         SetLatency(Ms(10));
@@ -124,7 +124,7 @@ public sealed class WindowTests : VirtualNetworkTest
     [Theory]
     [InlineData(3000, 10, 2048 - 127, 2048)] // Messages that would not fill a frame stay queued.
     [InlineData(900, 1000, 131 - 32, 131)]
-    [Trait("Decision", "D15")]
+    [Trait("Rule", "queues")]
     public void Unacknowledged_messages_are_limited_in_number_and_bytes_and_the_rest_are_queued(
         int count, int size, int least, int most)
     {
@@ -151,7 +151,7 @@ public sealed class WindowTests : VirtualNetworkTest
     [InlineData(WindowBytes, WindowBytes, 13)]
     [InlineData(100_000, 0, 10)]
     [InlineData(100_000, 200_000, 20)]
-    [Trait("Decision", "D15")]
+    [Trait("Rule", "queues")]
     public void The_window_of_a_fast_peer_grows_to_its_bound_but_a_chosen_size_only_on_request(
         int bytes, int maxBytes, int messages)
     {
@@ -170,7 +170,7 @@ public sealed class WindowTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D18")]
+    [Trait("Rule", "failure-detection")]
     public void An_idle_session_makes_no_new_statistics()
     {
         var (a, _) = Joined();
@@ -181,7 +181,7 @@ public sealed class WindowTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D18")]
+    [Trait("Rule", "failure-detection")]
     [Trait("Category", "Long")]
     public void Acknowledgements_and_answers_pass_an_open_circuit_and_a_full_window()
     {
@@ -201,7 +201,7 @@ public sealed class WindowTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D18")]
+    [Trait("Rule", "failure-detection")]
     public void An_idle_link_sends_a_single_message_at_once()
     {
         var (a, b) = Joined();
@@ -217,7 +217,7 @@ public sealed class WindowTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D18")]
+    [Trait("Rule", "failure-detection")]
     public void Messages_for_a_missing_target_end_as_exhausted_without_a_failure()
     {
         var (a, b) = (Network.Start("a", TestSettings.Of(Peer)), Network.Start("b", TestSettings.Of(Peer)));
@@ -232,7 +232,7 @@ public sealed class WindowTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D18")]
+    [Trait("Rule", "failure-detection")]
     public void With_processed_acknowledgements_a_hung_target_opens_the_circuit()
     {
         var (a, b) = Joined(settings: With(s => s with { AcknowledgeProcessed = true }));
@@ -253,7 +253,7 @@ public sealed class WindowTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D18")]
+    [Trait("Rule", "failure-detection")]
     public void Without_a_session_messages_go_as_they_are_and_reports_alone_decide()
     {
         var (a, b) = Network.Pair(Peer with { Session = false });

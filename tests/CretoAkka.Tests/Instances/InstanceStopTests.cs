@@ -4,7 +4,7 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Instances;
 
-[Trait("Decision", "D27")]
+[Trait("Rule", "orderly-stop")]
 public sealed class InstanceStopTests : RemoteNetworkTest
 {
     [Fact]

@@ -7,7 +7,7 @@ using CretoAkka.Tests.Support;
 namespace CretoAkka.Tests.NodeIdentity;
 
 /// <summary>Nodes that answer under another name than their peer's, over real Akka.Remote on loopback.</summary>
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 [Trait("Category", "Long")]
 public sealed class AnsweringNameTests : RemoteNetworkTest
 {

@@ -6,7 +6,7 @@ using CretoAkka.Tests.Support;
 namespace CretoAkka.Tests.NodeIdentity;
 
 /// <summary>Two nodes with one name, over real Akka.Remote on loopback.</summary>
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 [Trait("Category", "Long")]
 public sealed class DuplicateNodeNameTests : RemoteNetworkTest
 {

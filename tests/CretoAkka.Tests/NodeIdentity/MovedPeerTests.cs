@@ -5,7 +5,7 @@ using CretoAkka.Tests.Support.Virtual;
 namespace CretoAkka.Tests.NodeIdentity;
 
 /// <summary>A peer moves to another address while the node at its old address still runs.</summary>
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public sealed class MovedPeerTests : VirtualNetworkTest
 {
     [Fact]

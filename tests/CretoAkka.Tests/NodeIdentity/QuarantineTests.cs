@@ -7,7 +7,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.NodeIdentity;
 
 /// <summary>Two nodes of which one has quarantined the other, over real Akka.Remote.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 [Trait("Category", "Long")]
 public sealed class QuarantineTests : RemoteNetworkTest
 {

@@ -8,7 +8,7 @@ namespace CretoAkka.Tests.Observation;
 /// <summary>
 /// The test records the outcome of every call in a ledger. At the end, each counter must equal the ledger.
 /// </summary>
-[Trait("Decision", "D22")]
+[Trait("Rule", "names")]
 public class CallLedgerTests : CircuitTestKit
 {
     private static readonly PeerId Peer = "node-2";

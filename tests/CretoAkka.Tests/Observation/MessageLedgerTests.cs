@@ -11,7 +11,7 @@ namespace CretoAkka.Tests.Observation;
 /// The sender records the receipt for each message, and the receivers record the messages that arrive. At the end, each
 /// counter must match these records.
 /// </summary>
-[Trait("Decision", "D22")]
+[Trait("Rule", "names")]
 public sealed class MessageLedgerTests : VirtualNetworkTest
 {
     private static readonly PeerId C = "c";

@@ -7,7 +7,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.Observation;
 
 /// <summary>The quorum metrics, compared with the test's actions and the events that it received.</summary>
-[Trait("Decision", "D22")]
+[Trait("Rule", "names")]
 public class QuorumLedgerTests : CircuitTestKit
 {
     private static readonly PeerId[] Members = ["test", "b", "c", "d"];

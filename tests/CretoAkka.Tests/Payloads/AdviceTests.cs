@@ -15,7 +15,7 @@ using Type = System.Type;
 namespace CretoAkka.Tests.Payloads;
 
 /// <summary>Follows each piece of advice in a refusal, and sends the message again.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class AdviceTests() : CodecTest("""
     akka.actor.provider = remote
     akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }

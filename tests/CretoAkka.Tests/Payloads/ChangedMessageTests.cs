@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace CretoAkka.Tests.Payloads;
 
-/// <summary>The table of changes in message-types.md. Each type here stands for a version of one message.</summary>
+/// <summary>The table of changes in messages.md. Each type here stands for a version of one message.</summary>
 public sealed class ChangedMessageTests : CodecTest
 {
     private static readonly Vote Old = new(7, "x");

@@ -5,7 +5,7 @@ using CretoAkka.Payloads;
 namespace CretoAkka.Tests.Payloads;
 
 /// <summary>Sets of records, and the lists that are no <see cref="List{T}"/>.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class CollectionKindsTests : CodecTest
 {
     [Fact]

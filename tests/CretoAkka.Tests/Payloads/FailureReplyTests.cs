@@ -4,7 +4,7 @@ using CretoAkka.Payloads;
 namespace CretoAkka.Tests.Payloads;
 
 /// <summary>The cause of a <see cref="Status.Failure"/> is serialized as text.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class FailureReplyTests : CodecTest
 {
     [Fact]

@@ -7,7 +7,7 @@ using CsCheck;
 namespace CretoAkka.Tests.Payloads;
 
 /// <summary>Classes and structs that are generated with fields and properties of every kind.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 [Trait("Category", "Long")]
 [Trait("Category", "CpuBound")]
 public sealed class GeneratedShapeProperties : CodecTest

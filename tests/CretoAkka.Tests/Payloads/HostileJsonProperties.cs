@@ -8,7 +8,7 @@ using CsCheck;
 namespace CretoAkka.Tests.Payloads;
 
 /// <summary>Hostile bytes in place of a JSON message.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class HostileJsonProperties : IDisposable
 {
     private const int FrameLimit = 128_000;

@@ -7,7 +7,7 @@ using CsCheck;
 namespace CretoAkka.Tests.Payloads;
 
 /// <summary>Hostile type names and bytes in place of a value, a list or a <c>Status.Success</c>.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 [Trait("Category", "CpuBound")]
 public sealed class HostileValueProperties() : CodecTest("""
     akka.actor.provider = remote

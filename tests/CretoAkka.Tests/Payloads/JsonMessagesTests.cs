@@ -10,7 +10,7 @@ using CretoAkka.Tests.Support.Virtual;
 namespace CretoAkka.Tests.Payloads;
 
 /// <summary>Messages that have no serializer of their own, written by one node and read by another.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class JsonMessagesTests : IDisposable
 {
     private const string Here = "CretoAkka.Tests.Payloads.JsonMessagesTests.";
@@ -95,7 +95,7 @@ public sealed class JsonMessagesTests : IDisposable
         Assert.Equal(new Vote(1, 2), Pass(codec, new Vote(1, 2)));
     }
 
-    // Checks the claim of docs/security.md about messages that bypass sessions.
+    // Checks the claim of docs/network.md about messages that bypass sessions.
     [Theory]
     [InlineData("on")]
     [InlineData("off")]

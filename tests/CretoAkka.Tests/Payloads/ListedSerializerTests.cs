@@ -8,7 +8,7 @@ using CretoAkka.Wire;
 namespace CretoAkka.Tests.Payloads;
 
 /// <summary>Serializers that a node lists in <c>akka.actor.serializers</c>, and has bound to no type.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class ListedSerializerTests() : CodecTest($$"""
     akka.actor.serializers {
       compact = "{{typeof(Compact).AssemblyQualifiedName}}"

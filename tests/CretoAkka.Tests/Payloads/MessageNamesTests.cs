@@ -6,7 +6,7 @@ using CretoAkka.Tests.Configuration;
 namespace CretoAkka.Tests.Payloads;
 
 /// <summary>The initial contents of a node's message table.</summary>
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 public sealed class MessageNamesTests
 {
     [Fact]

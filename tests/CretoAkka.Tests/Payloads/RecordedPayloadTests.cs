@@ -8,7 +8,7 @@ namespace CretoAkka.Tests.Payloads;
 
 /// <summary>Payloads that a node of 1.9.0 has written, with and without <c>trusted-peers</c>.</summary>
 /// <remarks>A line of the file has a name, the sender's setting, a serializer, a manifest, and Base64.</remarks>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class RecordedPayloadTests() : CodecTest("""
     akka.actor.provider = remote
     akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }

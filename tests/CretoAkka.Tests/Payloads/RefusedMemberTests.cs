@@ -4,7 +4,7 @@ using Akka.Actor;
 namespace CretoAkka.Tests.Payloads;
 
 /// <summary>Members that keep a registered record from being sent.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class RefusedMemberTests : CodecTest
 {
     protected override IEnumerable<Type> Known => [typeof(Converted), typeof(Colliding), typeof(Envelope)];

@@ -3,7 +3,7 @@ using CretoAkka.Payloads;
 namespace CretoAkka.Tests.Payloads;
 
 /// <summary>The message that tells an Ask why its reply was refused.</summary>
-[Trait("Decision", "D31")]
+[Trait("Rule", "replies")]
 public sealed class RefusedReplyTests : CodecTest
 {
     [Fact]

@@ -5,7 +5,7 @@ using CretoAkka.Tests.Support.Virtual;
 namespace CretoAkka.Tests.Payloads;
 
 /// <summary>A registered type that cannot be sent is reported before its first message.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class RegistrationCheckTests : VirtualNetworkTest
 {
     [Fact]

@@ -9,7 +9,7 @@ using Type = System.Type;
 namespace CretoAkka.Tests.Payloads;
 
 /// <summary>The serializers that read the bytes of peers, in an actor system without Akka.Remote.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class SerializerTests : CodecTest
 {
     private static int _constructed;

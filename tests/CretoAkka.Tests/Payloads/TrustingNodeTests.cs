@@ -8,7 +8,7 @@ using CretoAkka.Tests.Support.Virtual;
 namespace CretoAkka.Tests.Payloads;
 
 /// <summary>Values that nodes exchange with <c>trusted-peers = on</c>.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class TrustingNodeTests() : CodecTest("""
     akka.actor.provider = remote
     akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }

@@ -7,7 +7,7 @@ using CretoAkka.Payloads;
 namespace CretoAkka.Tests.Payloads;
 
 /// <summary>A message arrives with all its state, or its sender refuses it.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class UnchangedMessageTests : CodecTest
 {
     public static TheoryData<object, string, string> Changed => new()

@@ -12,7 +12,7 @@ using Type = System.Type;
 namespace CretoAkka.Tests.Payloads;
 
 /// <summary>Values, lists and <see cref="Status.Success"/> as messages.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class ValueMessageTests() : CodecTest(PlainSerializer.Hocon + """
 
     akka.actor.serializers.creto = "CretoAkka.Wire.CretoSerializer, CretoAkka"

@@ -1,10 +1,11 @@
 using Akka.Actor;
 using CretoAkka.Quorums;
+using Recipes;
 
 namespace CretoAkka.Tests.Proposers;
 
-/// <summary>The two advisors of docs/members.md on node a, whose peer d is dead. The protocol's f is 1.</summary>
-[Trait("Decision", "D23")]
+/// <summary>The two advisors of the recipe on node a, whose peer d is dead. The protocol's f is 1.</summary>
+[Trait("Rule", "advice")]
 public sealed class AdvisorTests : IDisposable
 {
     private const long Height = 999;

@@ -5,8 +5,8 @@ using Xunit.Abstractions;
 
 namespace CretoAkka.Tests.Proposers;
 
-/// <summary>A protocol with a rotating proposer, which follows the advice as docs/members.md says.</summary>
-[Trait("Decision", "D23")]
+/// <summary>A protocol with a rotating proposer, which follows the advice as the recipe says.</summary>
+[Trait("Rule", "advice")]
 [Trait("Category", "CpuBound")]
 public sealed class RotatingProposerTests(ITestOutputHelper output)
 {
@@ -148,7 +148,7 @@ public sealed class RotatingProposerTests(ITestOutputHelper output)
         Assert.False(group.Network.Nodes["a"].Circuits.FindPeer("d")!.IsSilent);
     }
 
-    /// <summary>Prints the table of docs/performance.md.</summary>
+    /// <summary>Prints the table of the benchmarks' README.</summary>
     [Fact]
     [Trait("Category", "Long")]
     public void Advice_gains_as_much_as_the_own_rule_for_a_dead_node_and_more_beside_a_cut_link()

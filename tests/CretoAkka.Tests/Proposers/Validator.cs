@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Recipes;
 
 namespace CretoAkka.Tests.Proposers;
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using CretoAkka.Authentication;
+using Recipes;
 
 namespace CretoAkka.Tests.Proposers;
 

@@ -8,7 +8,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.Relays;
 
 /// <summary>Nodes a, b and c, all of which know each other; a is the author, b the addressee.</summary>
-[Trait("Decision", "D16")]
+[Trait("Rule", "stand-ins")]
 public sealed class RelayTests : VirtualNetworkTest
 {
     private static readonly PeerId C = "c";

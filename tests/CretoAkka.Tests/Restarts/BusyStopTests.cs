@@ -4,7 +4,7 @@ using CretoAkka.Core.Circuits;
 namespace CretoAkka.Tests.Restarts;
 
 /// <summary>The member a stops with default settings, and goes on sending every 10 ms, as a leader does.</summary>
-[Trait("Decision", "D27")]
+[Trait("Rule", "orderly-stop")]
 public sealed class BusyStopTests : IDisposable
 {
     private static readonly string[] Names = ["a", "b", "c"];

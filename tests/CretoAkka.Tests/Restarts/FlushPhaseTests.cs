@@ -7,7 +7,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace CretoAkka.Tests.Restarts;
 
-[Trait("Decision", "D27")]
+[Trait("Rule", "orderly-stop")]
 public sealed class FlushPhaseTests
 {
     private const string Longest = """

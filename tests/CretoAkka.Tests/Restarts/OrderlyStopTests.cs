@@ -7,7 +7,7 @@ using CretoAkka.Channels.Shutdown;
 namespace CretoAkka.Tests.Restarts;
 
 /// <summary>The node b stops with default settings, while its actor needs 10 ms for each number from a.</summary>
-[Trait("Decision", "D27")]
+[Trait("Rule", "orderly-stop")]
 public sealed class OrderlyStopTests : IDisposable
 {
     private readonly VirtualNetwork _network = new() { Seed = 1 };

@@ -1,7 +1,7 @@
 namespace CretoAkka.Tests.Restarts;
 
-/// <summary>Whatever <see cref="Rollout"/> leaves out is a condition of the promise in production.md.</summary>
-[Trait("Decision", "D27")]
+/// <summary>Whatever <see cref="Rollout"/> leaves out is a condition of the promise in node.md.</summary>
+[Trait("Rule", "orderly-stop")]
 [Trait("Category", "CpuBound")]
 public sealed class RolloutProperties
 {

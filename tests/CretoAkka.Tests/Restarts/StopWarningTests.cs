@@ -8,7 +8,7 @@ using CretoAkka.Configuration;
 namespace CretoAkka.Tests.Restarts;
 
 /// <summary>A real actor system with a logger of its own stops while a message waits for a peer.</summary>
-[Trait("Decision", "D27")]
+[Trait("Rule", "orderly-stop")]
 public sealed class StopWarningTests
 {
     private static readonly ConditionalWeakTable<ActorSystem, ConcurrentQueue<string>> Logs = [];

@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace CretoAkka.Tests.Restarts;
 
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class StoppedSystemTests
 {
     [Fact]

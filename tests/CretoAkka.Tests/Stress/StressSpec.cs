@@ -40,10 +40,10 @@ public class StressSpec() : CircuitTestKit(Settings)
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    [Trait("Decision", "D2")]
-    [Trait("Decision", "D3")]
-    [Trait("Decision", "D5")]
-    [Trait("Decision", "D20")]
+    [Trait("Rule", "permits")]
+    [Trait("Rule", "outcomes")]
+    [Trait("Rule", "probes")]
+    [Trait("Rule", "local-pauses")]
     public async Task The_counters_of_the_circuits_match_the_ledgers_of_their_users(bool pauses)
     {
         Sys.EventStream.Subscribe(TestActor, typeof(Error));

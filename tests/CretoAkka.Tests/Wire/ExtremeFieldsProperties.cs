@@ -15,7 +15,7 @@ namespace CretoAkka.Tests.Wire;
 /// Well-formed messages of every kind whose fields are missing or extreme. They are mutated copies of real traffic, so
 /// they belong to a session, and have a valid MAC if the session has keys.
 /// </summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class ExtremeFieldsProperties : AuthenticNetworkTest
 {
     private const int CopiesOfEach = 8;

@@ -2,9 +2,11 @@ using CretoAkka.Wire;
 
 namespace CretoAkka.Tests.Wire;
 
-/// <summary>Messages that nodes of 1.9.0 have sent each other, one for each combination of fields that occurred.</summary>
+/// <summary>
+/// Messages that nodes of 1.9.0 have sent each other, one for each combination of fields that occurred.
+/// </summary>
 /// <remarks>A line of the file has a manifest, the bytes, and the <see cref="WireText"/> that 1.9.0 read.</remarks>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class RecordedMessageTests
 {
     private static readonly CretoSerializer Serializer = new(null);

@@ -4,7 +4,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Tests.Wire;
 
 /// <summary>Node a offers other wire versions than its own to b.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class WireVersionTests : AuthenticNetworkTest
 {
     [Theory]

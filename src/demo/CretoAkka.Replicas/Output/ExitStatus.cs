@@ -1,6 +1,6 @@
 namespace CretoAkka.Replicas.Output;
 
-/// <summary>The exit codes of the commands, as documented in <c>docs/commands.md</c>.</summary>
+/// <summary>The exit codes of the commands, as documented in <c>docs/monitoring.md</c>.</summary>
 internal static class ExitStatus
 {
     /// <summary>The command completed, or a long-running command was stopped with Ctrl-C.</summary>

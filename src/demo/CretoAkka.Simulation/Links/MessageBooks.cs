@@ -64,7 +64,7 @@ internal sealed class MessageBooks(string link, OutboundPolicy policy)
         ref var last = ref _lastTaken[(int)message.Label.Class - (int)MessageClass.Critical];
         var before = last;
         ViolationException.Unless(
-            message.Sequence > before, "D15", $"{Name(message.Item)} overtakes one that came before it");
+            message.Sequence > before, "queues", $"{Name(message.Item)} overtakes one that came before it");
         last = message.Sequence;
     }
 

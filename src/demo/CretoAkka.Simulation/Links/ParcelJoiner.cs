@@ -23,7 +23,7 @@ internal sealed class ParcelJoiner
             (_parcel, _length, _nextNumber) = (parcel, 0, number);
         ViolationException.Unless(
             parcel == _parcel && number == _nextNumber && chunk.Offset == _length
-            && chunk.Total == parcel.Bytes && chunk.Length <= chunk.Total - chunk.Offset, "D15",
+            && chunk.Total == parcel.Bytes && chunk.Length <= chunk.Total - chunk.Offset, "queues",
             $"{chunk} with the number {number} does not continue its message: {parcel.Message}");
         (_length, _nextNumber) = (_length + chunk.Length, number + 1);
         return _length == chunk.Total;

@@ -36,7 +36,7 @@ internal sealed class PermitBooks(CircuitGate gate, ICircuitDoor<Admission> prob
     }
 
     /// <summary>Records that the link has used its latest permit for a marker, and not for a ping.</summary>
-    /// <param name="mayBeDelayed">Whether the peer may delay its ack, which adds 25 ms to the deadline (D18).</param>
+    /// <param name="mayBeDelayed">Whether the peer may delay its ack, which adds 25 ms to the deadline.</param>
     public void OnMarkerSent(bool mayBeDelayed)
     {
         _latest!.IsMarker = true;
@@ -45,7 +45,7 @@ internal sealed class PermitBooks(CircuitGate gate, ICircuitDoor<Admission> prob
     }
 
     /// <summary>
-    /// The peer has made progress, so the markers now in flight may wait longer (D18). Pings, calls and later markers
+    /// The peer has made progress, so the markers now in flight may wait longer. Pings, calls and later markers
     /// keep their deadlines.
     /// </summary>
     /// <param name="maxWait">The longest time from sending such a marker to its outcome.</param>
@@ -86,7 +86,7 @@ internal sealed class PermitBooks(CircuitGate gate, ICircuitDoor<Admission> prob
         return permit;
     }
 
-    // A ping or marker starts the deadline of a half-open circuit. A call has only its own deadline (D25).
+    // A ping or marker starts the deadline of a half-open circuit. A call has only its own deadline.
     private CheckedPermit AddProbe(in Admission admission, TimeSpan timeout, TimeSpan now)
     {
         var permit = Add(admission, timeout, now);

@@ -382,7 +382,7 @@ internal sealed class Node : Process, ILinkHost, IEndpoint
             (_labelled, _label) = (message, _traits.Of(message.Message).ToLabel(Now));
         var isTaken = link.TrySend(message, _label, Now);
         ViolationException.Unless(
-            isTaken || !IsCorrect, "D15",
+            isTaken || !IsCorrect, "queues",
             $"{Id} has a {message.Message.Kind} of {message.Encoded.Length} bytes to send, too large for its links");
         _dirty[peer] = true;
     }
@@ -411,7 +411,8 @@ internal sealed class Node : Process, ILinkHost, IEndpoint
     {
         var peer = _world.Group.IndexOf(liar);
         ViolationException.Unless(
-            peer < 0 || !IsCorrect || _world.IsLying(peer), "D17", $"{Id} charges {liar}, which is correct: {lie}");
+            peer < 0 || !IsCorrect || _world.IsLying(peer), "quarantine",
+            $"{Id} charges {liar}, which is correct: {lie}");
         _circuits.RecordEvidence(liar);
         if (peer >= 0)
             _dirty[peer] = true;

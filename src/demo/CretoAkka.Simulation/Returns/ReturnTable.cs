@@ -3,7 +3,7 @@ using System.Globalization;
 namespace CretoAkka.Simulation.Returns;
 
 /// <summary>
-/// Measures the probe load on a recovering member, with and without staggered probes and peer reports (D24).
+/// Measures the probe load on a recovering member, with and without staggered probes and peer reports.
 /// </summary>
 internal static class ReturnTable
 {

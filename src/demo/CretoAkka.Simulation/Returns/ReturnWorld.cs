@@ -81,7 +81,7 @@ internal sealed class ReturnWorld
         Pass(Dice.Between(ShortestOutage, LongestOutage));
         var open = _members.Skip(1).Count(m => !m.HasTakenBack);
         ViolationException.Unless(
-            open == Names.Length - 1, "D24", $"only {open} circuits were open when {Names[0]} came back");
+            open == Names.Length - 1, "advice", $"only {open} circuits were open when {Names[0]} came back");
 
         Cut(false);
         if (restarts)

@@ -13,7 +13,7 @@ using Microsoft.Extensions.Hosting;
 namespace CretoAkka.Node.Tests.Commands;
 
 /// <summary>Takes each text through every way into the library. Only this project can also run the tool.</summary>
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 [Trait("Category", "Long")]
 public sealed class OneMeaningTests : IDisposable
 {

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace CretoAkka.Node.Tests.Process;
 
 [Collection("process")]
-[Trait("Decision", "D26")]
+[Trait("Rule", "detours")]
 [Trait("Category", "Release")]
 public sealed class CutLinkTests
 {

@@ -4,7 +4,7 @@ namespace CretoAkka.Node.Tests.Process;
 
 /// <summary>Runs the Grafana dashboard's queries against a Prometheus server that scrapes the demo.</summary>
 [Collection("process")]
-[Trait("Decision", "D22")]
+[Trait("Rule", "names")]
 [Trait("Category", "Long")]
 public sealed class DashboardTests
 {

@@ -40,7 +40,7 @@ public sealed class ExperimentTests
     }
 
     [SignalFact]
-    [Trait("Decision", "D14")]
+    [Trait("Rule", "rate-limit")]
     public async Task A_replica_that_is_forced_open_goes_on_by_the_trickle_and_not_where_a_circuit_refuses()
     {
         var outcome = await new AgreementExperiment(Short, NoProgress).RunAsync(CancellationToken.None);
@@ -52,7 +52,7 @@ public sealed class ExperimentTests
     }
 
     [SignalFact]
-    [Trait("Decision", "D23")]
+    [Trait("Rule", "advice")]
     public async Task On_advice_replicas_replace_a_primary_that_hangs_and_keep_one_that_is_slow()
     {
         // The view timer never expires during the test.

@@ -161,7 +161,7 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
     }
 
     [SignalFact]
-    [Trait("Decision", "D23")]
+    [Trait("Rule", "advice")]
     public async Task A_primary_that_hangs_is_replaced_on_advice_long_before_a_view_timer_ends()
     {
         _group.UseViewTimeout("30m");

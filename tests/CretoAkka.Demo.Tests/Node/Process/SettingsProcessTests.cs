@@ -5,7 +5,7 @@ namespace CretoAkka.Node.Tests.Process;
 
 /// <summary>The configuration file changes while the replica process runs.</summary>
 [Collection("process")]
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 [Trait("Category", "Release")]
 public sealed class SettingsProcessTests : IDisposable
 {

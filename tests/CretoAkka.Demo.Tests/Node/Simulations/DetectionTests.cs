@@ -3,7 +3,7 @@ using CretoAkka.Experiments.Detection;
 namespace CretoAkka.Node.Tests.Simulations;
 
 /// <summary>The circuits as a failure detector, on the modelled traces of <c>creto simulate detection</c>.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 [Trait("Category", "Long")]
 public sealed class DetectionTests
 {

@@ -24,7 +24,7 @@ public sealed class ProvenLieTests : IDisposable
     }
 
     [Fact]
-    [Trait("Decision", "D17")]
+    [Trait("Rule", "quarantine")]
     public void A_second_proposal_for_a_sequence_number_is_equivocation_with_both_messages_as_proof()
     {
         var (first, second) = (_bench.PrePrepare(1, _request), _bench.PrePrepare(1, _bench.Put("a", "2")));
@@ -38,7 +38,7 @@ public sealed class ProvenLieTests : IDisposable
     [Theory]
     [InlineData(MessageKind.Prepare)]
     [InlineData(MessageKind.Commit)]
-    [Trait("Decision", "D17")]
+    [Trait("Rule", "quarantine")]
     public void A_second_vote_for_another_digest_is_equivocation_and_the_first_stands(MessageKind kind)
     {
         var other = _bench.Put("a", "2").ComputeDigest();
@@ -54,7 +54,7 @@ public sealed class ProvenLieTests : IDisposable
     }
 
     [Fact]
-    [Trait("Decision", "D17")]
+    [Trait("Rule", "quarantine")]
     public void A_forged_vote_is_no_evidence_of_equivocation()
     {
         _bench.Deliver(_bench.Prepare("node-3", 1, _request));
@@ -63,7 +63,7 @@ public sealed class ProvenLieTests : IDisposable
     }
 
     [Fact]
-    [Trait("Decision", "D17")]
+    [Trait("Rule", "quarantine")]
     public void An_equivocator_is_caught_also_when_its_second_vote_is_not_needed()
     {
         _bench.Deliver(_bench.Prepare("node-4", 1, _bench.Put("a", "2")));

@@ -41,7 +41,7 @@ public sealed class CircuitLinksTests : IAsyncLifetime
     {
         var links = Join(out var circuits);
 
-        // On a busy machine this process may pause during a call, which is then neither a success nor a failure (D20).
+        // On a busy machine this process may pause during a call, which is then neither a success nor a failure.
         while (Outcomes(circuits) == (0, 0))
             Assert.False(await links.CallAsync("node-1", Request));
 

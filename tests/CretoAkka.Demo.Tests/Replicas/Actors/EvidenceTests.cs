@@ -5,7 +5,7 @@ using CretoAkka.Replicas.Signing;
 
 namespace CretoAkka.Replicas.Tests.Actors;
 
-[Trait("Decision", "D17")]
+[Trait("Rule", "quarantine")]
 public sealed class EvidenceTests : IAsyncDisposable
 {
     private readonly LocalReplicas _replicas = new(new GatewaySettings

@@ -5,7 +5,7 @@ using CretoAkka.Simulation.Nodes;
 namespace CretoAkka.Replicas.Tests.Actors;
 
 /// <summary>The traits that control how a replica's messages are queued.</summary>
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public class FrameTraitsTests
 {
     private readonly FrameTraits _traits = new();

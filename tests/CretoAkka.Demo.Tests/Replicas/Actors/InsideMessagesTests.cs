@@ -5,7 +5,7 @@ using CretoAkka.Replicas.Actors;
 namespace CretoAkka.Replicas.Tests.Actors;
 
 /// <summary>An untrusted node can instantiate any of our types through Akka's fallback serializer.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class InsideMessagesTests
 {
     public static TheoryData<Type> Told => [

@@ -4,7 +4,7 @@ namespace CretoAkka.Replicas.Tests.Http;
 
 /// <summary>The Prometheus metrics of four real nodes under traffic.</summary>
 [Collection("process")]
-[Trait("Decision", "D22")]
+[Trait("Rule", "names")]
 public sealed class MetricsTests(RunningNodes nodes) : IClassFixture<RunningNodes>, IAsyncLifetime
 {
     private static readonly string[] Metrics =

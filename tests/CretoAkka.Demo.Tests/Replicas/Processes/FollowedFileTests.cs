@@ -7,7 +7,7 @@ using CretoAkka.Replicas.Processes;
 namespace CretoAkka.Replicas.Tests.Processes;
 
 /// <summary>The configuration file changes while the replica runs.</summary>
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 [Trait("Category", "Long")]
 public sealed class FollowedFileTests : IAsyncLifetime
 {

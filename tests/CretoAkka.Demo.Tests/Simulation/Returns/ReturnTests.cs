@@ -3,7 +3,7 @@ using CretoAkka.Simulation.Returns;
 namespace CretoAkka.Simulation.Tests.Returns;
 
 /// <summary>A member of the group becomes unreachable, and then returns.</summary>
-[Trait("Decision", "D24")]
+[Trait("Rule", "advice")]
 [Trait("Category", "CpuBound")]
 public sealed class ReturnTests
 {

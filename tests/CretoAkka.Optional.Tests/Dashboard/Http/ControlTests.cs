@@ -7,7 +7,7 @@ using CretoAkka.TestSupport.Dashboard;
 namespace CretoAkka.Dashboard.Tests.Http;
 
 /// <summary>Operator commands over HTTP, and their authorization.</summary>
-[Trait("Decision", "D10")]
+[Trait("Rule", "modes")]
 public sealed class ControlTests
 {
     [Fact]
@@ -191,7 +191,7 @@ public sealed class ControlTests
     [InlineData("%")]
     [InlineData("a b?c#d&e=f+g")]
     [InlineData("節点二 \" ' \\")]
-    [Trait("Decision", "D22")]
+    [Trait("Rule", "names")]
     public async Task Any_name_can_be_controlled_and_is_data_in_every_answer(string peer)
     {
         await using var host = await DashboardHost.WithControlAsync();

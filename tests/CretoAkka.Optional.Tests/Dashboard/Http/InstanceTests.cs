@@ -59,7 +59,7 @@ public sealed class InstanceTests
     }
 
     [Fact]
-    [Trait("Decision", "D10")]
+    [Trait("Rule", "modes")]
     public async Task A_command_affects_only_the_requested_instance()
     {
         await using var host = await DashboardHost.WithControlAsync(Section);

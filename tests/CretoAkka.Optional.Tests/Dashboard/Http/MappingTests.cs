@@ -104,7 +104,7 @@ public sealed class MappingTests
     [Theory]
     [InlineData(true, HttpStatusCode.OK)]
     [InlineData(false, HttpStatusCode.Forbidden)]
-    [Trait("Decision", "D10")]
+    [Trait("Rule", "modes")]
     public async Task Behind_a_proxy_that_ends_TLS_the_page_may_act_where_the_host_reads_forwarded_headers(
         bool isRead, HttpStatusCode status)
     {

@@ -3,7 +3,7 @@ using CretoAkka.Tests.Support;
 namespace CretoAkka.Tests.Circuits;
 
 /// <summary>A burst that is slow to handle, over real Akka.Remote on loopback.</summary>
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 [Trait("Category", "Long")]
 public sealed class BothDirectionsTests : RemoteNetworkTest
 {

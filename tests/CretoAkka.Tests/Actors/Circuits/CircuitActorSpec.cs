@@ -19,7 +19,7 @@ public class CircuitActorSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D4")]
+    [Trait("Rule", "open-period")]
     public void Open_becomes_half_open_at_exactly_its_timeout_without_traffic()
     {
         Fail(Node2, 3);
@@ -34,7 +34,7 @@ public class CircuitActorSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D4")]
+    [Trait("Rule", "open-period")]
     public void Rejections_do_not_move_the_moment_of_half_open()
     {
         Fail(Node2, 3);
@@ -48,7 +48,7 @@ public class CircuitActorSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D1")]
+    [Trait("Rule", "probes")]
     public void Probes_that_succeed_close_the_circuit_and_every_change_is_announced_once_in_order()
     {
         Fail(Node2, 3);
@@ -64,7 +64,7 @@ public class CircuitActorSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D5")]
+    [Trait("Rule", "probes")]
     public void A_lost_probe_reopens_the_circuit_at_its_deadline()
     {
         Fail(Node2, 3);
@@ -80,7 +80,7 @@ public class CircuitActorSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D10")]
+    [Trait("Rule", "modes")]
     public void A_timed_force_open_ends_half_open_and_reset_closes()
     {
         Circuits.ForceOpen(Node2, TimeSpan.FromSeconds(2));
@@ -110,7 +110,7 @@ public class CircuitActorSpec : CircuitTestKit
     [InlineData("$1")]
     [InlineData("\"; drop")]
     [InlineData("узел-№1")]
-    [Trait("Decision", "D22")]
+    [Trait("Rule", "names")]
     public void A_hostile_name_is_a_peer_like_any_other(string name)
     {
         Fail(name, 3);
@@ -118,7 +118,7 @@ public class CircuitActorSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D22")]
+    [Trait("Rule", "names")]
     public void Two_long_names_that_differ_at_the_end_have_two_circuits()
     {
         var prefix = new string('%', PeerId.MaxLength - 1);
@@ -147,7 +147,7 @@ public class CircuitActorSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D2")]
+    [Trait("Rule", "permits")]
     public void Each_event_carries_the_generation_it_began_and_what_was_counted_until_then()
     {
         var before = Circuits.GetStats(Node2).Generation;

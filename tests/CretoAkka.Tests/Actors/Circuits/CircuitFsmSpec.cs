@@ -89,7 +89,7 @@ public sealed class CircuitFsmSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D8")]
+    [Trait("Rule", "reports")]
     public void Reported_successes_alone_can_close_a_half_open_circuit()
     {
         var circuit = Circuits.For(Node2);

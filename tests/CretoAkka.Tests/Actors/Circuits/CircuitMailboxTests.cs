@@ -8,7 +8,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Circuits;
 
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class CircuitMailboxTests
 {
     private readonly StepTime _time = new();

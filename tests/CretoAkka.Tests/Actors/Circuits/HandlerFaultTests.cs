@@ -8,7 +8,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.Circuits;
 
 /// <summary>An exception inside a circuit leaves its state, timers and queue unchanged.</summary>
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class HandlerFaultTests : VirtualNetworkTest
 {
     [Fact]

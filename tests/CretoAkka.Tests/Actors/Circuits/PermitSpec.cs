@@ -12,7 +12,7 @@ public class PermitSpec : CircuitTestKit
     private static readonly PeerId Node2 = "node-2";
 
     [Fact]
-    [Trait("Decision", "D2")]
+    [Trait("Rule", "permits")]
     public void A_permit_of_another_node_is_unknown_and_still_counts_where_it_is_known()
     {
         using var system = ActorSystem.Create("other", ActorSystemSetup.Create(
@@ -24,7 +24,7 @@ public class PermitSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D2")]
+    [Trait("Rule", "permits")]
     public void A_success_from_before_the_trip_neither_closes_nor_counts()
     {
         Assert.True(Circuits.TryAcquire(Node2, out var old));
@@ -39,7 +39,7 @@ public class PermitSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D3")]
+    [Trait("Rule", "outcomes")]
     public void A_neutral_probe_makes_room_for_another_and_is_no_success()
     {
         Fail(Node2, 3);
@@ -58,7 +58,7 @@ public class PermitSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D3")]
+    [Trait("Rule", "outcomes")]
     public void A_neutral_outcome_does_not_end_a_run_of_failures()
     {
         Assert.True(Circuits.TryAcquire(Node2, out var permit));
@@ -69,7 +69,7 @@ public class PermitSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D3")]
+    [Trait("Rule", "outcomes")]
     public async Task An_operation_that_obeys_its_callers_cancellation_at_once_is_no_failure()
     {
         using var caller = new CancellationTokenSource();
@@ -83,7 +83,7 @@ public class PermitSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D5")]
+    [Trait("Rule", "probes")]
     public void Permits_that_are_lost_open_a_closed_circuit_at_their_deadline()
     {
         for (var i = 0; i < 3; i++)
@@ -95,7 +95,7 @@ public class PermitSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D6")]
+    [Trait("Rule", "refusals")]
     public async Task A_refused_operation_is_not_started()
     {
         Fail(Node2, 3);
@@ -107,7 +107,7 @@ public class PermitSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D6")]
+    [Trait("Rule", "refusals")]
     public async Task A_half_open_refusal_still_says_why_the_circuit_tripped()
     {
         Fail(Node2, 3);
@@ -121,7 +121,7 @@ public class PermitSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D6")]
+    [Trait("Rule", "refusals")]
     public async Task A_circuit_that_is_held_open_names_no_time_to_retry()
     {
         Circuits.ForceOpen(Node2, TimeSpan.FromSeconds(2));

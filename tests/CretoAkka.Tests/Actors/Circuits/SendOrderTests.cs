@@ -3,7 +3,7 @@ using Akka.Actor;
 namespace CretoAkka.Tests.Circuits;
 
 /// <summary>Messages keep their order, whether they reach the circuit directly or through the supervisor.</summary>
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class SendOrderTests : IAsyncLifetime
 {
     private const int Peers = 20;

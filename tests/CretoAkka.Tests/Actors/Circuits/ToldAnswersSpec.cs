@@ -11,7 +11,7 @@ public class ToldAnswersSpec : CircuitTestKit
     private static readonly PeerId Node2 = "node-2";
 
     [Fact]
-    [Trait("Decision", "D10")]
+    [Trait("Rule", "modes")]
     public void A_forced_mode_that_is_told_holds_for_its_time_and_a_reset_ends_it()
     {
         Assert.Equal(
@@ -28,7 +28,7 @@ public class ToldAnswersSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D8")]
+    [Trait("Rule", "reports")]
     public void A_failure_is_told_with_its_age_and_cause_and_counts()
     {
         Circuits.AddPeer(Node2);
@@ -39,7 +39,7 @@ public class ToldAnswersSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D9")]
+    [Trait("Rule", "timeouts")]
     public void A_latency_that_is_told_is_a_sample_and_no_outcome()
     {
         Answer(new RecordLatency(Node2, TimeSpan.FromMilliseconds(5)));

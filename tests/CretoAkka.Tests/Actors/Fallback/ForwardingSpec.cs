@@ -7,7 +7,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Fallback;
 
-[Trait("Decision", "D16")]
+[Trait("Rule", "stand-ins")]
 public class ForwardingSpec : CircuitTestKit
 {
     private static readonly MessageTraits Substitutable = new() { Substitutable = true };

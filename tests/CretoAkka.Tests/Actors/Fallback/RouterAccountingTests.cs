@@ -7,7 +7,7 @@ using CretoAkka.Tests.Support.Virtual;
 namespace CretoAkka.Tests.Fallback;
 
 /// <summary>Every message for the cut-off peer b is delivered or counted, also when the node stops.</summary>
-[Trait("Decision", "D16")]
+[Trait("Rule", "stand-ins")]
 public sealed class RouterAccountingTests : VirtualNetworkTest
 {
     private static readonly MessageTraits AnyPeer = new() { Substitutable = true };

@@ -2,7 +2,7 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Fallback;
 
-[Trait("Decision", "D16")]
+[Trait("Rule", "stand-ins")]
 public class SelectAlternativesSpec : CircuitTestKit
 {
     private static readonly PeerId[] All = ["failed", "good", "bad", "open", "new", "unknown"];

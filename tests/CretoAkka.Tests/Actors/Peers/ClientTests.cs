@@ -8,7 +8,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.Peers;
 
 /// <summary>Nodes that a server has not added, over real Akka.Remote on loopback.</summary>
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 [Trait("Category", "Long")]
 public sealed class ClientTests : RemoteNetworkTest
 {

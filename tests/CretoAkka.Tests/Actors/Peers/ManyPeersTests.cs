@@ -12,7 +12,7 @@ namespace CretoAkka.Tests.Peers;
 /// process allocates, so no other test may run meanwhile.
 /// </summary>
 [Collection("alone")]
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public sealed class ManyPeersTests
 {
     private const int Few = 200;

@@ -6,7 +6,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.Peers;
 
 /// <summary>One configuration file that all nodes share.</summary>
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 public sealed class OneFileTests() : TestKit("akka.loglevel = DEBUG", "node-2")
 {
     private const string Peers = """

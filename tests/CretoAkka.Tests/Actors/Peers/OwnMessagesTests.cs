@@ -8,7 +8,7 @@ using CretoAkka.Quorums;
 namespace CretoAkka.Tests.Peers;
 
 /// <summary>The internal messages of the library's actors.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 public sealed class OwnMessagesTests
 {
     // Not messages: an actor's data and its producer.

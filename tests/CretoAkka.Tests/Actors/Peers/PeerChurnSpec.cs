@@ -12,7 +12,7 @@ public class PeerChurnSpec : CircuitTestKit
     private static readonly PeerId Node2 = "node-2";
 
     [Fact]
-    [Trait("Decision", "D19")]
+    [Trait("Rule", "peers")]
     public void An_outcome_of_a_removed_peer_does_not_affect_a_new_peer_of_the_same_name()
     {
         var permits = Enumerable.Range(0, 3).Select(_ =>
@@ -34,7 +34,7 @@ public class PeerChurnSpec : CircuitTestKit
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    [Trait("Decision", "D22")]
+    [Trait("Rule", "names")]
     public void A_long_name_that_is_cut_within_an_escape_is_a_peer_like_any_other(int before)
     {
         var supervisor = Identity();
@@ -45,7 +45,7 @@ public class PeerChurnSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D22")]
+    [Trait("Rule", "names")]
     public void A_command_without_a_peer_is_answered_and_harms_no_circuit()
     {
         Fail(Node2, 3);
@@ -58,7 +58,7 @@ public class PeerChurnSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D10")]
+    [Trait("Rule", "modes")]
     public void A_forced_mode_for_no_time_is_refused_where_it_is_written()
     {
         Assert.Throws<ArgumentOutOfRangeException>(() => new ForceOpen(Node2, TimeSpan.Zero));

@@ -4,7 +4,7 @@ using static CretoAkka.Peers.PeerProtocol;
 
 namespace CretoAkka.Tests.Peers;
 
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public class PeerCommandSpec() : CircuitTestKit(maxPeers: 2)
 {
     private const string Here = "akka.tcp://sys@host:1/user/replica";

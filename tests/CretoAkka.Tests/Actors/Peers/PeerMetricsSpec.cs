@@ -4,7 +4,7 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Peers;
 
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public class PeerMetricsSpec : CircuitTestKit
 {
     [Fact]

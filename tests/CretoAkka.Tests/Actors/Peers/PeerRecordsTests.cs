@@ -4,7 +4,7 @@ using CretoAkka.Peers;
 
 namespace CretoAkka.Tests.Peers;
 
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public class PeerRecordsTests
 {
     private static readonly TimeSpan Retain = TimeSpan.FromSeconds(10);

@@ -28,7 +28,7 @@ public sealed class PeerReportTests : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D10")]
+    [Trait("Rule", "modes")]
     public void The_time_to_the_next_deadline_counts_down_in_a_forced_state_too()
     {
         Circuits.AddPeer(Peer);

@@ -5,7 +5,7 @@ using CretoAkka.Peers;
 namespace CretoAkka.Tests.Peers;
 
 /// <summary>The table of node a, which has room for three peers.</summary>
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public sealed class PeerTableTests : IDisposable
 {
     private readonly VirtualNetwork _network = new() { Seed = 1 };

@@ -6,7 +6,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Peers;
 
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public class PeersSpec() : CircuitTestKit(maxPeers: 2)
 {
     private const string Address = "akka.tcp://other@127.0.0.1:1/user/target";
@@ -184,7 +184,7 @@ public class PeersSpec() : CircuitTestKit(maxPeers: 2)
 }
 
 /// <summary>More peers than are in use at once.</summary>
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public class IdlePeersSpec() : CircuitTestKit(maxPeers: 50)
 {
     [Fact]

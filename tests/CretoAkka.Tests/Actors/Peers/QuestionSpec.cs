@@ -7,7 +7,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.Peers;
 
 /// <summary>A query does not add an unknown peer, so a misspelt name costs nothing.</summary>
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public class QuestionSpec() : CircuitTestKit(maxPeers: 2)
 {
     private static readonly CircuitStats New = new() { Cause = TransitionCause.None };

@@ -7,7 +7,7 @@ using CretoAkka.Tests.Support;
 namespace CretoAkka.Tests.Peers;
 
 /// <summary>Node a gets new settings.</summary>
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 public sealed class ReloadPlanTests
 {
     private static readonly PresentPeer B = new("b", At("old"), PeerRole.Listed);

@@ -3,7 +3,7 @@ using CretoAkka.Sessions;
 namespace CretoAkka.Tests.Peers;
 
 /// <summary>Node a removes b in code, although its settings name b, and b goes on talking to it.</summary>
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public sealed class RemovedPeerTests : IDisposable
 {
     private readonly VirtualNetwork _network = new() { Seed = 1 };

@@ -6,7 +6,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.Peers;
 
 /// <summary>A peer that leaves and comes back.</summary>
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public class ReturnSpec() : CircuitTestKit(Settings)
 {
     private static readonly TimeSpan Retain = TimeSpan.FromSeconds(10);
@@ -76,7 +76,7 @@ public class ReturnSpec() : CircuitTestKit(Settings)
     }
 
     [Fact]
-    [Trait("Decision", "D13")]
+    [Trait("Rule", "isolation-budget")]
     public void A_peer_that_returns_when_the_budget_is_spent_is_suspected()
     {
         Circuits.SetMembership(1, ["test", Node2, "node-3", "node-4"]);
@@ -91,7 +91,7 @@ public class ReturnSpec() : CircuitTestKit(Settings)
     }
 
     [Fact]
-    [Trait("Decision", "D13")]
+    [Trait("Rule", "isolation-budget")]
     public void A_peer_that_was_forced_open_returns_closed_and_takes_no_budget_slot()
     {
         Circuits.SetMembership(1, ["test", Node2, "node-3", "node-4"]);

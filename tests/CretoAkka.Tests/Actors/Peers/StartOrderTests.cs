@@ -5,7 +5,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Peers;
 
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public sealed class StartOrderTests
 {
     private const string Settings = """

@@ -4,7 +4,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.Peers;
 
 /// <summary>Exceptions that a message causes in the supervisor.</summary>
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public sealed class SupervisorFaultTests : VirtualNetworkTest
 {
     [Fact]

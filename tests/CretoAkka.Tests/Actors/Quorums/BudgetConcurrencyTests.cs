@@ -8,7 +8,7 @@ using CretoAkka.Tests.Support;
 namespace CretoAkka.Tests.Quorums;
 
 /// <summary>Real gates that share one budget, without actors.</summary>
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 public class BudgetConcurrencyTests
 {
     private const int Members = 7; // f = 2, Q = 5

@@ -8,7 +8,7 @@ using static CretoAkka.Quorums.QuorumProtocol;
 namespace CretoAkka.Tests.Quorums;
 
 /// <summary>Four members, one of which is this node: one may be cut off.</summary>
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 public class BudgetSpec : CircuitTestKit
 {
     private static readonly PeerId Node2 = "node-2";
@@ -40,7 +40,7 @@ public class BudgetSpec : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D16")]
+    [Trait("Rule", "stand-ins")]
     public void Neither_a_suspected_peer_nor_this_node_is_an_alternative()
     {
         Circuits.AddPeer("test");

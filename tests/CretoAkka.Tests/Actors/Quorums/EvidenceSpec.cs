@@ -7,7 +7,7 @@ using static CretoAkka.Quorums.QuorumProtocol;
 namespace CretoAkka.Tests.Quorums;
 
 /// <summary>Four members, one of which is this node: one may be faulty.</summary>
-[Trait("Decision", "D17")]
+[Trait("Rule", "quarantine")]
 public class EvidenceSpec : CircuitTestKit
 {
     private static readonly PeerId Node2 = "node-2";

@@ -5,7 +5,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.Quorums;
 
 /// <summary>What nodes with default settings tell their operators about a member that hangs.</summary>
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 public sealed class ExplanationTests : IDisposable
 {
     private const string Three = "creto.quorum.members { a = 1, b = 1, c = 1 }";

@@ -8,7 +8,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.Quorums;
 
 /// <summary>Four nodes that are each other's members. The tests observe node a.</summary>
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 [Trait("Category", "CpuBound")]
 public sealed class LocalIsolationTests : VirtualNetworkTest
 {

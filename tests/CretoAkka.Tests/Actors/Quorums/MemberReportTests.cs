@@ -8,7 +8,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Tests.Quorums;
 
 /// <summary>Four members, one of which may be Byzantine. Node a pings b early only if two others report b.</summary>
-[Trait("Decision", "D24")]
+[Trait("Rule", "advice")]
 public sealed class MemberReportTests : FourMembersTest
 {
     private static readonly TimeSpan Rarely = Ms(20_000);

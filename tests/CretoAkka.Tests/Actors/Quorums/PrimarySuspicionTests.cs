@@ -10,7 +10,7 @@ namespace CretoAkka.Tests.Quorums;
 /// <summary>
 /// Four members, one of which may be Byzantine. Node a leads view 1. Each backup needs the reports of the other two.
 /// </summary>
-[Trait("Decision", "D23")]
+[Trait("Rule", "advice")]
 public sealed class PrimarySuspicionTests : FourMembersTest
 {
     private readonly Dictionary<string, List<IEvent>> _events =
@@ -135,7 +135,7 @@ public sealed class PrimarySuspicionTests : FourMembersTest
     }
 
     [Fact]
-    [Trait("Decision", "D24")]
+    [Trait("Rule", "advice")]
     public void However_often_a_member_reports_ten_reports_a_second_count_and_its_latest_is_among_them()
     {
         Start();
@@ -180,7 +180,7 @@ public sealed class PrimarySuspicionTests : FourMembersTest
     }
 
     [Fact]
-    [Trait("Decision", "D24")]
+    [Trait("Rule", "advice")]
     public void Without_keys_only_the_primary_is_reported()
     {
         Start(hasKeys: false, FaultModel.Crash);

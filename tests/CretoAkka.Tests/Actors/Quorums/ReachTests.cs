@@ -6,7 +6,7 @@ using CretoAkka.Tests.Support.Virtual;
 namespace CretoAkka.Tests.Quorums;
 
 /// <summary>Node a, with b, c and d as the other members: three of four are a quorum.</summary>
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 public sealed class ReachTests : VirtualNetworkTest
 {
     private static readonly PeerId[] Members = [A, B, "c", "d"];

@@ -5,7 +5,7 @@ using CretoAkka.Tests.Support;
 namespace CretoAkka.Tests.Quorums;
 
 /// <summary>Gates without actors: node a, with b, c and d as its peers.</summary>
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 public sealed class ReconsiderTests
 {
     private static readonly PeerId[] Peers = ["b", "c", "d"];

@@ -6,7 +6,7 @@ using CretoAkka.Tests.Gates;
 namespace CretoAkka.Tests.Quorums;
 
 /// <summary>Whether this node considers itself isolated when n1, n2 and n3 fall silent. Uses no actors.</summary>
-[Trait("Decision", "D13")]
+[Trait("Rule", "isolation-budget")]
 public class SilentMembersTests
 {
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(2);

@@ -4,7 +4,7 @@ using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Tests.Quorums;
 
-[Trait("Decision", "D23")]
+[Trait("Rule", "advice")]
 public sealed class SilentPeerTests : IDisposable
 {
     private readonly VirtualNetwork _network = new() { Seed = 1 };

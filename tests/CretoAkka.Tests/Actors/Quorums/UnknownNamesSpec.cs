@@ -8,7 +8,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Tests.Quorums;
 
 /// <summary>Undeclared peer names use bounded resources, wherever the names come from.</summary>
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 [Collection("alone")] // Measures the memory of the process.
 [Trait("Category", "Long")]
 public class UnknownNamesSpec : CircuitTestKit

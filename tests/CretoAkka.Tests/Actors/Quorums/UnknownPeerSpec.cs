@@ -6,7 +6,7 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Quorums;
 
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public class UnknownPeerSpec : CircuitTestKit
 {
     public UnknownPeerSpec() => Circuits.SetMembership(1, ["test", "node-2"]);

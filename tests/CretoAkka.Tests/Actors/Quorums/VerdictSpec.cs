@@ -7,7 +7,7 @@ using static CretoAkka.Quorums.QuorumProtocol;
 namespace CretoAkka.Tests.Quorums;
 
 /// <summary>The state of a circuit changes neither the membership nor the votes.</summary>
-[Trait("Decision", "D12")]
+[Trait("Rule", "isolation-budget")]
 public sealed class VerdictSpec : VirtualNetworkTest
 {
     private static readonly PeerId[] Members = [A, B, "c", "d", "e", "f", "g"];

@@ -23,7 +23,7 @@ public class GateConcurrencyTests
     }, (gate, _) => Assert.Equal(160_000, gate.Stats().Successes));
 
     [Fact]
-    [Trait("Decision", "D2")]
+    [Trait("Rule", "permits")]
     public void Every_outcome_is_recorded_or_stale_and_no_success_is_lost_across_trips()
     {
         long recorded = 0, stale = 0, refused = 0;
@@ -51,7 +51,7 @@ public class GateConcurrencyTests
     [Theory]
     [InlineData(0)]
     [InlineData(GenerationCounter.StripeThreshold)]
-    [Trait("Decision", "D7")]
+    [Trait("Rule", "trips")]
     public void A_trip_never_rests_on_failures_with_successes_between_them(long successesBefore)
     {
         // After two failures, a third races with successes. If a success comes first, nothing trips. If the failure
@@ -89,7 +89,7 @@ public class GateConcurrencyTests
     }
 
     [Fact]
-    [Trait("Decision", "D7")]
+    [Trait("Rule", "trips")]
     public void A_success_is_stale_only_where_its_generation_has_passed()
     {
         // Each failure would trip unless a success comes between, so many attempts to seal fail.
@@ -121,7 +121,7 @@ public class GateConcurrencyTests
     }
 
     [Fact]
-    [Trait("Decision", "D7")]
+    [Trait("Rule", "trips")]
     public void The_lock_free_gate_equals_its_model_with_the_failure_rate_rule_on() =>
         Gen.Int[0, 9].Array[1, 120].Seeded().Sample(history =>
         {

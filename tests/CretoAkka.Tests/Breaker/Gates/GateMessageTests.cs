@@ -11,7 +11,7 @@ public sealed class GateMessageTests
     private const string Address = "akka://other/user/target";
 
     [Theory]
-    [Trait("Decision", "D8")]
+    [Trait("Rule", "reports")]
     [InlineData(true, Address, false, true)]
     [InlineData(false, Address, false, false)]
     [InlineData(true, null, false, false)]
@@ -28,7 +28,7 @@ public sealed class GateMessageTests
     }
 
     [Fact]
-    [Trait("Decision", "D8")]
+    [Trait("Rule", "reports")]
     public void A_reported_success_is_an_answer_with_or_without_a_latency()
     {
         var world = new GateWorld();
@@ -40,7 +40,7 @@ public sealed class GateMessageTests
     }
 
     [Fact]
-    [Trait("Decision", "D22")]
+    [Trait("Rule", "names")]
     public void Publishing_message_statistics_allocates_nothing_and_a_reader_sees_the_latest()
     {
         var counters = new GateWorld()["n1"].Peer.Counters;
@@ -56,7 +56,7 @@ public sealed class GateMessageTests
     }
 
     [Fact]
-    [Trait("Decision", "D22")]
+    [Trait("Rule", "names")]
     public void Messages_that_skip_the_queue_or_pass_an_open_circuit_are_counted()
     {
         var gate = new GateWorld()["n1"];

@@ -14,7 +14,7 @@ public class GateNoticeTests
     private static readonly TimeSpan Timeout = TestSettings.RequestTimeout;
 
     [Fact]
-    [Trait("Decision", "D7")]
+    [Trait("Rule", "trips")]
     public void A_trip_and_a_recovery_are_notified_in_order()
     {
         var world = new GateWorld();
@@ -30,7 +30,7 @@ public class GateNoticeTests
     }
 
     [Fact]
-    [Trait("Decision", "D3")]
+    [Trait("Rule", "outcomes")]
     public void Each_outcome_is_counted_once_under_its_own_kind()
     {
         var world = new GateWorld();
@@ -48,7 +48,7 @@ public class GateNoticeTests
     }
 
     [Fact]
-    [Trait("Decision", "D2")]
+    [Trait("Rule", "permits")]
     public void Any_outcome_after_the_trip_is_stale()
     {
         var world = new GateWorld();
@@ -62,7 +62,7 @@ public class GateNoticeTests
     }
 
     [Fact]
-    [Trait("Decision", "D6")]
+    [Trait("Rule", "refusals")]
     public void A_refusal_says_why_and_for_how_long()
     {
         var world = new GateWorld();
@@ -84,7 +84,7 @@ public class GateNoticeTests
     }
 
     [Fact]
-    [Trait("Decision", "D10")]
+    [Trait("Rule", "modes")]
     public void In_ObserveOnly_the_trip_is_notified_once_and_the_circuit_stays_closed()
     {
         var settings = TestSettings.Peer;
@@ -96,7 +96,7 @@ public class GateNoticeTests
     }
 
     [Fact]
-    [Trait("Decision", "D10")]
+    [Trait("Rule", "modes")]
     public void In_Off_nothing_is_counted()
     {
         var settings = TestSettings.Peer;
@@ -112,7 +112,7 @@ public class GateNoticeTests
     }
 
     [Fact]
-    [Trait("Decision", "D21")]
+    [Trait("Rule", "settings")]
     public void New_settings_are_notified_and_apply_at_once()
     {
         var world = new GateWorld();
@@ -139,7 +139,7 @@ public class GateNoticeTests
     }
 
     [Fact]
-    [Trait("Decision", "D7")]
+    [Trait("Rule", "trips")]
     public void A_rule_that_changes_begins_with_an_empty_window_and_one_that_stays_keeps_it()
     {
         var rule = new FailureRateRule(0.5, 7, 20, null);
@@ -163,7 +163,7 @@ public class GateNoticeTests
     }
 
     [Fact]
-    [Trait("Decision", "D18")]
+    [Trait("Rule", "failure-detection")]
     public void Pings_and_markers_open_the_circuit_by_their_own_rules_and_do_not_count_as_rejections()
     {
         var world = new GateWorld(sessionRule: new FailureRateRule(0.5, 4, 20, null));
@@ -184,7 +184,7 @@ public class GateNoticeTests
     }
 
     [Fact]
-    [Trait("Decision", "D14")]
+    [Trait("Rule", "rate-limit")]
     public void Bulk_messages_are_counted_apart_and_open_nothing()
     {
         var gate = new GateWorld()["n1"];
@@ -196,7 +196,7 @@ public class GateNoticeTests
     }
 
     [Fact]
-    [Trait("Decision", "D13")]
+    [Trait("Rule", "isolation-budget")]
     public void A_peer_without_a_budget_slot_stays_closed_and_suspected_until_it_recovers()
     {
         var world = new GateWorld(hasBudget: true);
@@ -214,7 +214,7 @@ public class GateNoticeTests
     }
 
     [Fact]
-    [Trait("Decision", "D13")]
+    [Trait("Rule", "isolation-budget")]
     public void A_budget_slot_is_held_from_opening_until_closing()
     {
         var world = new GateWorld(hasBudget: true);
@@ -239,7 +239,7 @@ public class GateNoticeTests
     }
 
     [Fact]
-    [Trait("Decision", "D13")]
+    [Trait("Rule", "isolation-budget")]
     public void A_worse_peer_evicts_a_peer_that_has_held_its_slot_for_long()
     {
         var world = new GateWorld(hasBudget: true);
@@ -262,7 +262,7 @@ public class GateNoticeTests
     }
 
     [Fact]
-    [Trait("Decision", "D17")]
+    [Trait("Rule", "quarantine")]
     public void Evidence_cuts_off_and_stands_until_an_operator_forgives_it()
     {
         var world = new GateWorld(hasBudget: true);
@@ -289,7 +289,7 @@ public class GateNoticeTests
     }
 
     [Fact]
-    [Trait("Decision", "D19")]
+    [Trait("Rule", "peers")]
     public void A_removed_peer_frees_its_slot_sends_no_more_notices_and_returns_in_the_same_state()
     {
         var world = new GateWorld(hasBudget: true);
@@ -310,7 +310,7 @@ public class GateNoticeTests
     }
 
     [Fact]
-    [Trait("Decision", "D10")]
+    [Trait("Rule", "modes")]
     public void Reset_forgets_the_outcome_average_unless_it_is_refused()
     {
         var world = new GateWorld();
@@ -326,7 +326,7 @@ public class GateNoticeTests
     }
 
     [Fact]
-    [Trait("Decision", "D22")]
+    [Trait("Rule", "names")]
     public void The_metrics_snapshot_holds_transitions_evidence_refusals_and_fallbacks()
     {
         var world = new GateWorld(hasBudget: true);
@@ -348,7 +348,7 @@ public class GateNoticeTests
     }
 
     [Fact]
-    [Trait("Decision", "D2")]
+    [Trait("Rule", "permits")]
     public void A_renewal_makes_permits_stale_and_keeps_what_was_counted()
     {
         var world = new GateWorld();
@@ -366,7 +366,7 @@ public class GateNoticeTests
     }
 
     [Fact]
-    [Trait("Decision", "D8")]
+    [Trait("Rule", "reports")]
     public void A_reported_success_counts_for_a_half_open_circuit_only_where_its_work_began_with_it()
     {
         var world = new GateWorld();
@@ -380,7 +380,7 @@ public class GateNoticeTests
     }
 
     [Fact]
-    [Trait("Decision", "D13")]
+    [Trait("Rule", "isolation-budget")]
     public void Reported_successes_improve_the_outcome_average()
     {
         var world = new GateWorld();
@@ -393,7 +393,7 @@ public class GateNoticeTests
     }
 
     [Fact]
-    [Trait("Decision", "D13")]
+    [Trait("Rule", "isolation-budget")]
     public void The_time_of_an_automatic_trip_is_recorded_but_not_that_of_a_forced_opening()
     {
         var world = new GateWorld();
@@ -407,7 +407,7 @@ public class GateNoticeTests
     }
 
     [Fact]
-    [Trait("Decision", "D19")]
+    [Trait("Rule", "peers")]
     public void The_gate_of_a_removed_peer_cannot_free_the_slot_of_the_peer_that_was_added_again()
     {
         var world = new GateWorld(hasBudget: true);

@@ -10,9 +10,9 @@ namespace CretoAkka.Tests.Gates;
 /// Compares the gate, which counts successes without a lock, with a reference model that handles every outcome. With
 /// one thread, they must agree at every step. With several, the gate must match the model for some interleaving.
 /// </summary>
-[Trait("Decision", "D2")]
-[Trait("Decision", "D7")]
-[Trait("Decision", "D10")]
+[Trait("Rule", "permits")]
+[Trait("Rule", "trips")]
+[Trait("Rule", "modes")]
 public class GateOrderProperties
 {
     private const int Permits = 4;

@@ -5,7 +5,7 @@ using CretoAkka.Tests.Support;
 namespace CretoAkka.Tests.Gates;
 
 /// <summary>A gate whose circuit has just become half-open, and admits two probes.</summary>
-[Trait("Decision", "D5")]
+[Trait("Rule", "probes")]
 public sealed class GateProbeTests
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);

@@ -6,7 +6,7 @@ using CretoAkka.Tests.Support;
 namespace CretoAkka.Tests.Gates;
 
 /// <summary>Races between two steps of a gate or its budget, reproduced on a single thread.</summary>
-[Trait("Decision", "D12")]
+[Trait("Rule", "isolation-budget")]
 public sealed class GateRaceTests
 {
     [Fact]

@@ -11,7 +11,7 @@ public class GateTests
     private static readonly TimeSpan Timeout = TestSettings.RequestTimeout;
 
     [Fact]
-    [Trait("Decision", "D6")]
+    [Trait("Rule", "refusals")]
     public void A_completed_probe_no_longer_decides_retry_after_though_the_clock_moved_during_its_admission()
     {
         var time = new ManualTime(perReading: TimeSpan.FromMicroseconds(1));
@@ -28,7 +28,7 @@ public class GateTests
     }
 
     [Fact]
-    [Trait("Decision", "D5")]
+    [Trait("Rule", "probes")]
     public void A_probe_with_an_unlimited_timeout_is_admitted_and_completes()
     {
         var time = new ManualTime();
@@ -54,7 +54,7 @@ public class GateTests
     }
 
     [Fact]
-    [Trait("Decision", "D4")]
+    [Trait("Rule", "open-period")]
     public void Statistics_show_the_state_as_of_now_where_the_timer_is_late()
     {
         var time = new ManualTime();
@@ -63,7 +63,7 @@ public class GateTests
     }
 
     [Fact]
-    [Trait("Decision", "D18")]
+    [Trait("Rule", "failure-detection")]
     public void A_peer_does_not_launder_its_failure_rate_by_restarting()
     {
         var peer = TestSettings.Peer with { CallFailureRate = new FailureRateRule(0.5, 4, 20, null) };
@@ -79,7 +79,7 @@ public class GateTests
     }
 
     [Fact]
-    [Trait("Decision", "D10")]
+    [Trait("Rule", "modes")]
     public void Reset_forgets_the_failure_rate()
     {
         var peer = TestSettings.Peer with { CallFailureRate = new FailureRateRule(0.5, 4, 20, null) };

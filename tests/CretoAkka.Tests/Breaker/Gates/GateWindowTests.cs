@@ -8,7 +8,7 @@ namespace CretoAkka.Tests.Gates;
 /// <summary>
 /// Which outcomes enter the three windows of a gate. Each window opens the circuit when two of two outcomes are bad.
 /// </summary>
-[Trait("Decision", "D7")]
+[Trait("Rule", "trips")]
 public sealed class GateWindowTests
 {
     private static readonly FailureRateRule TwoOfTwo = new(1, MinimumOutcomes: 2, Capacity: 2, Span: null);

@@ -7,7 +7,7 @@ public class GenerationCounterTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    [Trait("Decision", "D2")]
+    [Trait("Rule", "permits")]
     public void Successes_after_the_seal_are_not_counted(bool isSpread)
     {
         var counter = Counter(isSpread);
@@ -23,7 +23,7 @@ public class GenerationCounterTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    [Trait("Decision", "D2")]
+    [Trait("Rule", "permits")]
     public void A_seal_succeeds_only_at_the_expected_count(bool isSpread)
     {
         var counter = Counter(isSpread);

@@ -53,7 +53,7 @@ public sealed class OutageTests : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D13")]
+    [Trait("Rule", "isolation-budget")]
     public void A_peer_that_may_not_be_cut_off_is_in_an_outage_since_it_is_suspected()
     {
         Circuits.SetMembership(1, ["test", "a", Peer]); // Three members tolerate no Byzantine fault.
@@ -68,7 +68,7 @@ public sealed class OutageTests : CircuitTestKit
     }
 
     [Fact]
-    [Trait("Decision", "D19")]
+    [Trait("Rule", "peers")]
     public void An_outage_continues_when_the_peer_is_removed_and_added_again()
     {
         Fail(Peer, 3);

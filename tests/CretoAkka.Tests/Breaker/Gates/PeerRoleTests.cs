@@ -2,7 +2,7 @@ using CretoAkka.Gates;
 
 namespace CretoAkka.Tests.Gates;
 
-[Trait("Decision", "D19")]
+[Trait("Rule", "peers")]
 public sealed class PeerRoleTests
 {
     [Fact]

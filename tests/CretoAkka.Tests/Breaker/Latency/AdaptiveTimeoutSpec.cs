@@ -15,7 +15,7 @@ public class AdaptiveTimeoutSpec() : CircuitTestKit(TestSettings.Peer with
     private static readonly PeerId Node2 = "node-2";
 
     [Fact]
-    [Trait("Decision", "D9")]
+    [Trait("Rule", "timeouts")]
     public void The_timeout_follows_the_latency_once_there_are_enough_samples()
     {
         Answer(9, TimeSpan.FromMilliseconds(300));
@@ -28,7 +28,7 @@ public class AdaptiveTimeoutSpec() : CircuitTestKit(TestSettings.Peer with
     }
 
     [Fact]
-    [Trait("Decision", "D9")]
+    [Trait("Rule", "timeouts")]
     public void A_call_that_was_cut_off_enters_at_its_deadline_and_no_deadline_in_flight_moves()
     {
         Answer(10, TimeSpan.FromMilliseconds(300));
@@ -46,7 +46,7 @@ public class AdaptiveTimeoutSpec() : CircuitTestKit(TestSettings.Peer with
     }
 
     [Fact]
-    [Trait("Decision", "D6")]
+    [Trait("Rule", "refusals")]
     public void A_refusal_is_not_sampled()
     {
         Circuits.ForceOpen(Node2);
@@ -56,7 +56,7 @@ public class AdaptiveTimeoutSpec() : CircuitTestKit(TestSettings.Peer with
     }
 
     [Fact]
-    [Trait("Decision", "D3")]
+    [Trait("Rule", "outcomes")]
     public void A_neutral_outcome_is_not_sampled()
     {
         foreach (var (outcome, samples) in new[] { (Outcome.Neutral, 0), (Outcome.Success, 1) })
@@ -70,7 +70,7 @@ public class AdaptiveTimeoutSpec() : CircuitTestKit(TestSettings.Peer with
     }
 
     [Fact]
-    [Trait("Decision", "D9")]
+    [Trait("Rule", "timeouts")]
     public async Task A_call_goes_by_the_adaptive_timeout_and_not_by_the_request_timeout()
     {
         var call = Circuits.ExecuteAsync(Node2, _ => new TaskCompletionSource<int>().Task).AsTask();
@@ -82,7 +82,7 @@ public class AdaptiveTimeoutSpec() : CircuitTestKit(TestSettings.Peer with
     }
 
     [Fact]
-    [Trait("Decision", "D9")]
+    [Trait("Rule", "timeouts")]
     public void A_stale_answer_is_still_a_latency_sample()
     {
         Assert.True(Circuits.TryAcquire(Node2, out var permit));
@@ -95,7 +95,7 @@ public class AdaptiveTimeoutSpec() : CircuitTestKit(TestSettings.Peer with
     }
 
     [Fact]
-    [Trait("Decision", "D9")]
+    [Trait("Rule", "timeouts")]
     public void A_new_process_keeps_the_timeout_until_it_has_enough_samples_of_its_own()
     {
         Answer(10, TimeSpan.FromMilliseconds(300));
@@ -113,7 +113,7 @@ public class AdaptiveTimeoutSpec() : CircuitTestKit(TestSettings.Peer with
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    [Trait("Decision", "D9")]
+    [Trait("Rule", "timeouts")]
     public void A_latency_command_moves_the_timeout_like_a_recorded_latency(bool told)
     {
         for (var i = 0; i < 10; i++)
@@ -132,7 +132,7 @@ public class AdaptiveTimeoutSpec() : CircuitTestKit(TestSettings.Peer with
     }
 
     [Fact]
-    [Trait("Decision", "D9")]
+    [Trait("Rule", "timeouts")]
     public void One_peers_failures_leave_the_others_timeouts_where_they_were()
     {
         Answer(10, TimeSpan.FromMilliseconds(300));

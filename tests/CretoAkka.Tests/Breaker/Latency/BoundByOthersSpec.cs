@@ -11,7 +11,7 @@ public class BoundByOthersSpec() : CircuitTestKit(TestSettings.Peer with
     private static readonly PeerId Node2 = "node-2";
 
     [Fact]
-    [Trait("Decision", "D9")]
+    [Trait("Rule", "timeouts")]
     public void The_timeout_of_a_peer_that_answers_ever_later_is_limited_by_those_of_the_others()
     {
         Answer("fast", 10, TimeSpan.FromMilliseconds(100));
@@ -21,7 +21,7 @@ public class BoundByOthersSpec() : CircuitTestKit(TestSettings.Peer with
     }
 
     [Fact]
-    [Trait("Decision", "D9")]
+    [Trait("Rule", "timeouts")]
     public void The_bound_by_the_others_follows_them_without_another_sample()
     {
         Answer(Node2, 10, TimeSpan.FromSeconds(5));
@@ -32,7 +32,7 @@ public class BoundByOthersSpec() : CircuitTestKit(TestSettings.Peer with
     }
 
     [Fact]
-    [Trait("Decision", "D9")]
+    [Trait("Rule", "timeouts")]
     public void A_limited_timeout_stops_following_the_others_once_it_is_fixed()
     {
         Answer(Node2, 10, TimeSpan.FromSeconds(5));
@@ -47,7 +47,7 @@ public class BoundByOthersSpec() : CircuitTestKit(TestSettings.Peer with
     }
 
     [Fact]
-    [Trait("Decision", "D19")]
+    [Trait("Rule", "peers")]
     public void A_peer_that_left_does_not_count_among_the_others()
     {
         PeerId[] leaving = ["left", "left-too"];

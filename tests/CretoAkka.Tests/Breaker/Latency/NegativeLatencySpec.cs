@@ -5,7 +5,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.Latency;
 
 /// <summary>A negative latency is the caller's mistake, and is refused at once.</summary>
-[Trait("Decision", "D9")]
+[Trait("Rule", "timeouts")]
 public class NegativeLatencySpec : CircuitTestKit
 {
     private static readonly PeerId Node2 = "node-2";

@@ -4,7 +4,7 @@ using CretoAkka.Configuration;
 
 namespace CretoAkka.Tests.Configuration.Hocon;
 
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 public sealed class HoconReaderTests
 {
     public static readonly TheoryData<string, string> Forms = new()

@@ -5,7 +5,7 @@ using CretoAkka.Configuration.Hocon;
 namespace CretoAkka.Tests.Configuration.Hocon;
 
 /// <summary>Texts that hang, fool or exhaust a parser that trusts them.</summary>
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 [Trait("Category", "Long")]
 public sealed class HostileTextTests
 {

@@ -3,7 +3,7 @@ using CretoAkka.Configuration;
 
 namespace CretoAkka.Tests.Configuration.Hocon;
 
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 public sealed class SubstitutionTests
 {
     private const string Optional =

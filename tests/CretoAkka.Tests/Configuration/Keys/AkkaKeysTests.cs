@@ -8,7 +8,7 @@ using static System.StringComparison;
 namespace CretoAkka.Tests.Configuration.Keys;
 
 /// <summary>Mistakes in the section of Akka, which Akka itself ignores, or refuses without naming the key.</summary>
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 public sealed class AkkaKeysTests
 {
     private const string Tcp = "akka.remote.dot-netty.tcp";

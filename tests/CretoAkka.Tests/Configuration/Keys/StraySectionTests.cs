@@ -4,7 +4,7 @@ using CretoAkka.Configuration;
 namespace CretoAkka.Tests.Configuration.Keys;
 
 /// <summary>Keys outside their section are not refused, and have no effect.</summary>
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 public sealed class StraySectionTests
 {
     [Theory]

@@ -3,7 +3,7 @@ using CretoAkka.Configuration.Values;
 
 namespace CretoAkka.Tests.Configuration.Keys;
 
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 public sealed class UnknownKeyTests
 {
     [Theory]

@@ -3,7 +3,7 @@ using CretoAkka.Configuration;
 namespace CretoAkka.Tests.Configuration.Values;
 
 /// <summary>One row for each validation rule: an invalid setting, and the explanation in its error.</summary>
-[Trait("Decision", "D21")]
+[Trait("Rule", "settings")]
 public sealed class ValueRefusalTests
 {
     private const string DurationRange = "a duration with its unit (ms, s, m, h or d) from 1ms to 1d";

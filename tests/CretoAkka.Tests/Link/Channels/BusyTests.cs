@@ -6,7 +6,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.Channels;
 
 /// <summary>A sender that sends too much is notified, but never blocked.</summary>
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class BusyTests : VirtualNetworkTest
 {
     [Fact]

@@ -7,7 +7,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.Channels;
 
 /// <summary>Every accepted message has exactly one outcome, whatever happens to its circuit.</summary>
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class ConservationTests : VirtualNetworkTest
 {
     [Fact]
@@ -127,7 +127,7 @@ public sealed class ConservationTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D19")]
+    [Trait("Rule", "peers")]
     public void The_failures_of_one_peer_touch_no_other()
     {
         var (a, _) = Joined();

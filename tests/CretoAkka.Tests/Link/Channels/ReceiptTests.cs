@@ -8,7 +8,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.Channels;
 
 /// <summary>The receipts that a sender can request for its messages.</summary>
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class ReceiptTests : VirtualNetworkTest
 {
     [Fact]
@@ -39,7 +39,7 @@ public sealed class ReceiptTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D16")]
+    [Trait("Rule", "stand-ins")]
     public void A_substitutable_message_for_an_open_peer_is_forwarded_and_told_by_whom()
     {
         var (a, b) = Joined();
@@ -139,7 +139,7 @@ public sealed class ReceiptTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D19")]
+    [Trait("Rule", "peers")]
     public void A_message_for_a_peer_that_may_not_be_added_is_refused()
     {
         var a = Network.Start("a", TestSettings.Of(Peer, maxPeers: 1));
@@ -151,7 +151,7 @@ public sealed class ReceiptTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D19")]
+    [Trait("Rule", "peers")]
     public async Task A_message_behind_the_removal_of_its_peer_is_refused_and_is_no_dead_letter()
     {
         var (a, _) = Joined();

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace CretoAkka.Tests.Channels;
 
-[Trait("Decision", "D27")]
+[Trait("Rule", "orderly-stop")]
 public sealed class WakeUpTests : TestKit
 {
     private readonly FakeTimeProvider _time = new();

@@ -8,7 +8,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.Logs;
 
 /// <summary>Every message that does not arrive leaves a trace on the node that sent it.</summary>
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class LostMessageTests : VirtualNetworkTest
 {
     [Fact]
@@ -45,7 +45,7 @@ public sealed class LostMessageTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D19")]
+    [Trait("Rule", "peers")]
     public void The_warning_for_a_misspelt_peer_suggests_the_intended_name()
     {
         var (a, _) = Joined();
@@ -59,7 +59,7 @@ public sealed class LostMessageTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D19")]
+    [Trait("Rule", "peers")]
     public void A_message_for_a_peer_that_may_not_be_added_is_said_and_counted()
     {
         var a = Network.Start("a", TestSettings.Of(Peer, maxPeers: 1));
@@ -212,7 +212,7 @@ public sealed class LostMessageTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D16")]
+    [Trait("Rule", "stand-ins")]
     public void A_carrier_says_what_it_cannot_carry()
     {
         var (a, _) = Joined();

@@ -6,7 +6,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.Queues;
 
 /// <summary>Traits that are declared once for a type.</summary>
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class DeclaredTraitsTests : VirtualNetworkTest
 {
     [Fact]

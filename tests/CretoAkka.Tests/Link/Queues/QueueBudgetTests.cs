@@ -4,7 +4,7 @@ using CretoAkka.Queues;
 namespace CretoAkka.Tests.Queues;
 
 /// <summary>Counts the empty messages that fit into a queue. The automatic total depends on the machine.</summary>
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class QueueBudgetTests
 {
     private static readonly FallbackSettings Automatic = CretoConfiguration.Reference.ToSettings().Fallback;

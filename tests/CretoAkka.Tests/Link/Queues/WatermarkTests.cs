@@ -7,7 +7,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.Queues;
 
 /// <summary>Messages that are dropped because a newer one supersedes them, or the watermark passes them.</summary>
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 public sealed class WatermarkTests : VirtualNetworkTest
 {
     [Fact]
@@ -95,7 +95,7 @@ public sealed class WatermarkTests : VirtualNetworkTest
     }
 
     [Fact]
-    [Trait("Decision", "D18")]
+    [Trait("Rule", "failure-detection")]
     public void A_synchronous_subscriber_to_PeerRecovered_can_replace_the_backlog_before_it_is_sent()
     {
         var (a, b) = Joined();

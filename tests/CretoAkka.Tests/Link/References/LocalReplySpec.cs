@@ -6,7 +6,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.References;
 
 /// <summary>The reference of a peer that is an actor of this node, and so has no session.</summary>
-[Trait("Decision", "D31")]
+[Trait("Rule", "replies")]
 public sealed class LocalReplySpec : CircuitTestKit
 {
     private static readonly PeerId Node2 = "node-2";

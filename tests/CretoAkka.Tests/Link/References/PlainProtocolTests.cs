@@ -10,7 +10,7 @@ using static ActorRaft.RaftProtocol;
 namespace CretoAkka.Tests.References;
 
 /// <summary>A protocol that was written for Akka.Remote, over real Akka.Remote on loopback.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 [Trait("Category", "Long")]
 public sealed class PlainProtocolTests : RemoteNetworkTest
 {

@@ -9,7 +9,7 @@ using CsCheck;
 namespace CretoAkka.Tests.References;
 
 /// <summary>The tokens of senders, and the envelopes that carry them.</summary>
-[Trait("Decision", "D31")]
+[Trait("Rule", "replies")]
 public sealed class SenderTableTests : TestKit
 {
     private readonly CircuitGate _gate = new("b", TestSettings.Peer, new(TimeProvider.System), null, null);

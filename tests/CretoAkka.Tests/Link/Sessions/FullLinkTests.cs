@@ -4,7 +4,7 @@ using CretoAkka.Sessions;
 namespace CretoAkka.Tests.Sessions;
 
 /// <summary>A higher class fills a link that carries 50 frames a second.</summary>
-[Trait("Decision", "D14")]
+[Trait("Rule", "rate-limit")]
 public sealed class FullLinkTests
 {
     [Theory]

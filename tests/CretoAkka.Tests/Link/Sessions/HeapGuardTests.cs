@@ -3,7 +3,7 @@ using CretoAkka.Sessions.Inbound;
 namespace CretoAkka.Tests.Sessions;
 
 /// <summary>The heap has 25,600 bytes, of which 21,760 may be used, and 100 are assured to each backlog.</summary>
-[Trait("Decision", "D28")]
+[Trait("Rule", "mailboxes")]
 public sealed class HeapGuardTests
 {
     private readonly Heap _heap = new();

@@ -5,7 +5,7 @@ using CretoAkka.Configuration;
 
 namespace CretoAkka.Tests.Sessions;
 
-[Trait("Decision", "D28")]
+[Trait("Rule", "mailboxes")]
 public sealed class LackOfMemoryTests : IDisposable
 {
     private readonly VirtualNetwork _network = new()

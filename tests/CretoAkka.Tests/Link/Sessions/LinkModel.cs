@@ -6,7 +6,7 @@ using CsCheck;
 namespace CretoAkka.Tests.Sessions;
 
 /// <summary>Compares two links with a reference model, under random histories.</summary>
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 [Trait("Category", "CpuBound")]
 public class LinkModel
 {

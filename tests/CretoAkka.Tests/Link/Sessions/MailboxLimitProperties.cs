@@ -4,7 +4,7 @@ using CretoAkka.Core.Queues;
 
 namespace CretoAkka.Tests.Sessions;
 
-[Trait("Decision", "D28")]
+[Trait("Rule", "mailboxes")]
 public sealed class MailboxLimitProperties
 {
     // One peer's messages of one class may take 56 % of this, and a run sends a little less.

@@ -8,7 +8,7 @@ using CretoAkka.Core.Queues;
 namespace CretoAkka.Tests.Sessions;
 
 /// <summary>Node a sends 5 MB to a slow worker of node t, whose mailboxes may hold 1 MB of one peer.</summary>
-[Trait("Decision", "D28")]
+[Trait("Rule", "mailboxes")]
 public sealed class MailboxLimitTests : IDisposable
 {
     private const int Jobs = 500;

@@ -7,7 +7,7 @@ using CretoAkka.Sessions.Inbound;
 namespace CretoAkka.Tests.Sessions;
 
 /// <summary>A peer's blocks wait in a mailbox that serves votes first. The actor takes a message in 1 ms.</summary>
-[Trait("Decision", "D28")]
+[Trait("Rule", "mailboxes")]
 public sealed class PeerBacklogTests : IDisposable
 {
     private readonly VirtualNetwork _network = new()

@@ -9,7 +9,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.Sessions;
 
 /// <summary>Sessions between actor systems over real Akka.Remote on loopback.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 [Trait("Category", "Long")]
 public sealed class RemoteSessionTests : RemoteNetworkTest
 {

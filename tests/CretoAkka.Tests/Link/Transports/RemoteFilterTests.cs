@@ -8,7 +8,7 @@ using Google.Protobuf;
 namespace CretoAkka.Tests.Transports;
 
 /// <summary>The messages that <see cref="RemoteFilter"/> admits and refuses, over real Akka.Remote.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 [Trait("Category", "Long")]
 public class RemoteFilterTests : RemoteNetworkTest
 {

@@ -7,7 +7,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.Transports;
 
 /// <summary>Messages from other nodes, and association events about those nodes, over real Akka.Remote.</summary>
-[Trait("Decision", "D18")]
+[Trait("Rule", "failure-detection")]
 [Trait("Category", "Long")]
 public sealed class RemoteNodesTests : RemoteNetworkTest
 {

@@ -7,7 +7,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Tests.Transports;
 
 /// <summary>The largest message that is accepted passes real Akka.Remote on loopback, in every class.</summary>
-[Trait("Decision", "D15")]
+[Trait("Rule", "queues")]
 [Trait("Category", "Long")]
 public sealed class RemoteSizeTests : RemoteNetworkTest
 {

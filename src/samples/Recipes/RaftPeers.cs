@@ -1,6 +1,8 @@
-namespace CretoAkka.Delivery.Tests.Raft;
+using CretoAkka;
 
-/// <summary>Keeps the circuits in step with the configuration in the log. docs/raft.md shows this class.</summary>
+namespace Recipes;
+
+/// <summary>Keeps the circuits in step with the configuration in the log. README.md explains it.</summary>
 internal sealed class RaftPeers(PeerCircuits circuits)
 {
     private readonly Dictionary<PeerId, string> _added = [];

@@ -1,11 +1,12 @@
 using Akka.Actor;
+using CretoAkka;
 using CretoAkka.Circuits;
 using CretoAkka.Quorums;
 using static CretoAkka.Core.Circuits.CircuitMode;
 
-namespace CretoAkka.Tests.Proposers;
+namespace Recipes;
 
-// The listing of docs/members.md.
+/// <summary>Tells a replica to skip a proposer that is away. README.md explains it.</summary>
 public sealed class ProposerAdvisor : ReceiveActor
 {
     public ProposerAdvisor(PeerCircuits circuits, IActorRef replica, int f)
