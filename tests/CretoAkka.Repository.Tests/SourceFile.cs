@@ -70,10 +70,11 @@ internal sealed class SourceFile(string path, string text)
         .OfType<MemberAccessExpressionSyntax>()
         .Select(m => $"{Last(m.Expression)}.{m.Name.Identifier.Text}");
 
-    /// <summary>The line numbers of calls to <c>Thread.Sleep</c> and <c>Task.Delay</c>.</summary>
+    /// <summary>The line numbers of calls that sleep, delay, or wait for the tick of a timer.</summary>
     public IEnumerable<int> TimedWaits => _tree.DescendantNodes()
         .OfType<MemberAccessExpressionSyntax>()
-        .Where(m => (Last(m.Expression), m.Name.Identifier.Text) is ("Thread", "Sleep") or ("Task", "Delay"))
+        .Where(m => (Last(m.Expression), m.Name.Identifier.Text)
+            is ("Thread", "Sleep") or ("Task", "Delay") or (_, "WaitForNextTickAsync"))
         .Select(m => m.GetLocation().GetLineSpan().StartLinePosition.Line + 1);
 
     private static string Last(ExpressionSyntax expression) => expression switch
