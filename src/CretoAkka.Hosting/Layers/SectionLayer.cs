@@ -26,7 +26,7 @@ internal sealed partial class SectionLayer
         select string.Join('.', segments[..length])).Distinct().ToDictionary(Plain, path => path.Split('.')[^1]));
 
     // .NET's configuration ignores the case of names too, so a name is spelt as in HOCON or the options, else as in
-    // the first provider that has it. Environment variables, which are often in capitals, come last.
+    // the first provider that has it. Variables and arguments, which only tune what others name, come last.
     private readonly HashSet<(bool IsInstance, string Name)> _inHocon;
     private readonly Dictionary<(bool IsInstance, string Upper), string> _spellings = [];
 
@@ -50,7 +50,7 @@ internal sealed partial class SectionLayer
         CretoConfiguration below, string root, List<SectionValue> values, CretoConfiguration? others = null)
     {
         var layer = new SectionLayer(others ?? below);
-        foreach (var value in values.Where(value => !value.IsVariable))
+        foreach (var value in values.Where(value => !value.IsFromShell))
             layer.PlaceOf(root, value.Path); // This records the spellings.
         return below.WithValues(
             from value in values

@@ -15,6 +15,7 @@ internal sealed class SectionSource(IConfiguration section)
     // A reference to the packages of these providers would force our version on every host.
     private const string Chained = "ChainedConfigurationProvider";
     private const string Variables = "EnvironmentVariablesConfigurationProvider";
+    private const string Arguments = "CommandLineConfigurationProvider";
 
     private readonly Lock _lock = new();
     private readonly string? _path = (section as IConfigurationSection)?.Path;
@@ -79,7 +80,7 @@ internal sealed class SectionSource(IConfiguration section)
         {
             var path = parent is null ? child : ConfigurationPath.Combine(parent, child);
             if (provider.TryGet(path, out var text))
-                yield return At(path, text) with { IsVariable = provider.GetType().Name == Variables };
+                yield return At(path, text) with { IsFromShell = provider.GetType().Name is Variables or Arguments };
             foreach (var value in values > 1 || string.IsNullOrEmpty(text) ? ValuesBelow(provider, path) : [])
                 yield return value;
         }
@@ -97,6 +98,6 @@ internal sealed class SectionSource(IConfiguration section)
 /// <param name="FullPath">The path from the root.</param>
 internal sealed record SectionValue(string Path, string? Text, string FullPath)
 {
-    /// <summary>Whether the value comes from an environment variable.</summary>
-    public bool IsVariable { get; init; }
+    /// <summary>Whether the value comes from an environment variable or the command line.</summary>
+    public bool IsFromShell { get; init; }
 }

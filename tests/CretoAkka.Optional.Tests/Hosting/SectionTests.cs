@@ -114,6 +114,7 @@ public sealed class SectionTests
         var prefix = $"{Guid.NewGuid():N}_";
         Environment.SetEnvironmentVariable($"{prefix}CRETO__CIRCUITBREAKER__PEERS__STORE__TIMEOUT", "7s");
         var root = new ConfigurationBuilder().AddInMemoryCollection(Json("an earlier provider"))
+            .AddCommandLine(["--Creto:CircuitBreaker:Peers:Store:SuccessThreshold=1"])
             .AddEnvironmentVariables(prefix).AddInMemoryCollection(Json("a later provider")).Build();
         var hocon = place == "HOCON" ? "creto.circuit-breaker.peers.store.failure-threshold = 2" : "creto {}";
 
