@@ -39,6 +39,9 @@ internal sealed class LiveActor
     /// <summary>Returns whether a reference is a local actor, and not an Ask or another kind of reference.</summary>
     public static bool HasMailbox(IActorRef actor) => actor is ActorRefWithCell;
 
+    /// <summary>Returns whether a reference is an actor of another node.</summary>
+    public static bool IsRemote(IActorRef actor) => actor is IActorRefScope { IsLocal: false };
+
     /// <summary>Returns the local routees of a pool, or else the actor itself.</summary>
     public static IEnumerable<IActorRef> RouteesOrSelf(IActorRef actor) =>
         actor is ActorRefWithCell { Underlying.Props.RouterConfig: Pool } pool

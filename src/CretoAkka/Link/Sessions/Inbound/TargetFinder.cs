@@ -53,7 +53,7 @@ internal sealed class TargetFinder(ExtendedActorSystem system, Action<string>? o
         var full = path.Split('/').Skip(1).Aggregate<string, ActorPath>(
             new RootActorPath(system.Provider.DefaultAddress), static (parent, name) => parent / name);
         var found = system.Provider.ResolveActorRef(full);
-        if (found is IActorRefScope { IsLocal: false })
+        if (LiveActor.IsRemote(found))
             onDeployed?.Invoke(path);
         return found is EmptyLocalActorRef || found.IsNobody() || !IsUsers(found) ? null : found;
     }
