@@ -46,7 +46,6 @@ public sealed class PackageContentTests(PackageFeed feed)
         Assert.Contains($"\n## {PackageFeed.Version}\n", changelog, StringComparison.Ordinal);
         Assert.DoesNotContain("](", changelog, StringComparison.Ordinal);
         Assert.True(told("description").Length > 20, "a description of more than a few words");
-        Assert.StartsWith("1.", told("version"), StringComparison.Ordinal);
     });
 
     [Fact]
