@@ -1,12 +1,11 @@
 using CretoAkka.Delivery.Tests.Support;
+using static CretoAkka.TestSupport.Pauses;
 
 namespace CretoAkka.Delivery.Tests.Logging;
 
 [Trait("Rule", "local-pauses")]
 public sealed class PauseLogTests : TwoNodes
 {
-    private const string Beginning = "This process did not run for ";
-
     public PauseLogTests() => Start();
 
     [Fact]

@@ -317,6 +317,7 @@ public sealed class FollowTests : IDisposable
 
     private sealed class Listener : ReceiveActor
     {
-        public Listener(ChannelWriter<string> log) => Receive<LogEvent>(entry => log.TryWrite($"{entry.Message}"));
+        public Listener(ChannelWriter<string> log) =>
+            Receive<LogEvent>(entry => log.TryWrite($"{entry.Message}"), entry => !Pauses.IsWarning(entry));
     }
 }

@@ -85,9 +85,8 @@ public sealed class TlsDefaultsTests
 
         PeerCircuits.Get(kit.Sys);
 
-        Assert.Equal(warnings, log.Messages.Count);
-        Assert.All(
-            log.Messages,
-            line => Assert.Contains($"Set {Connect} = 15s", $"{line}", StringComparison.Ordinal));
+        var lines = log.Messages.Where(line => !Pauses.IsWarning(line)).ToList();
+        Assert.Equal(warnings, lines.Count);
+        Assert.All(lines, line => Assert.Contains($"Set {Connect} = 15s", $"{line}", StringComparison.Ordinal));
     }
 }

@@ -75,6 +75,7 @@ public sealed class DuplicateNodeNameTests : RemoteNetworkTest
     public void A_node_that_has_taken_the_name_of_another_finds_its_own_address_among_its_peers()
     {
         var a = Node("a", more: "akka.loglevel = WARNING");
+        IgnoreMessages(Pauses.IsWarning);
         a.System.EventStream.Subscribe(TestActor, typeof(Warning));
         var settings = CretoConfiguration.Reference
             .WithValue("creto.circuit-breaker.peers.b.address", a.AddressOf("target")).ToSettings();

@@ -127,7 +127,9 @@ public sealed class OneMeaningTests : IDisposable
         system.Log.Warning(End);
         var log = Logs.GetOrCreateValue(system);
         await Await.ThatAsync(() => log.Contains(End), "the log is complete");
-        return (PeerCircuits.Get(system).Settings, log.TakeWhile(line => line != End));
+        return (
+            PeerCircuits.Get(system).Settings,
+            log.TakeWhile(line => line != End).Where(line => !Pauses.IsWarning(line)));
     }
 
     public sealed class Recorder : ReceiveActor

@@ -46,7 +46,7 @@ public sealed class DemoTests : IDisposable
 
         Assert.True(await node.ExitAsync() == 0, node.AllOutput);
 
-        Assert.True(node.Error.Count == 0, node.AllOutput);
+        Assert.True(node.Error.All(Pauses.IsWarning), node.AllOutput);
         Assert.Equal(0, Number(node, "opened"));
         Assert.Equal(0, Number(node, "recovered"));
         Assert.True(Number(node, "committed") > 0, node.AllOutput);
@@ -88,14 +88,13 @@ public sealed class DemoTests : IDisposable
         Assert.DoesNotContain(healthy, line => line.Contains("opened because of", StringComparison.Ordinal));
         // If the restarted node-4 connects slowly, it is still on a detour when it lies, and its relays refuse it.
         var warnings = node.Error
-            .Where(line => !line.EndsWith(
+            .Where(line => !Pauses.IsWarning(line) && !line.EndsWith(
                 "from node-4 are dropped: that member is proven faulty", StringComparison.Ordinal))
             .ToList();
         Assert.NotEmpty(warnings);
         Assert.All(
             warnings,
-            line => Assert.Matches(
-                "The direct link to node-|seems to have failed|quorum|No other member|did not run", line));
+            line => Assert.Matches("The direct link to node-|seems to have failed|quorum|No other member", line));
         Assert.True(Number(node, "opened") >= 6, node.AllOutput);
         Assert.True(Number(node, "recovered") >= 6, node.AllOutput);
         Assert.True(Number(node, "quarantined") == 3, node.AllOutput);

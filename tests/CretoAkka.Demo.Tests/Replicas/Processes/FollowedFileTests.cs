@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using CretoAkka.Replicas.Nodes;
 using CretoAkka.Replicas.Processes;
+using CretoAkka.Testing;
 
 namespace CretoAkka.Replicas.Tests.Processes;
 
@@ -33,12 +34,11 @@ public sealed class FollowedFileTests : IAsyncLifetime
     {
         Write("creto.circuit-breaker.peers.node-2.timeout = 7s");
         var configuration = ProcessConfiguration.Load(_file);
-        _system = ActorSystem.Create(
-            "node-1", BootstrapSetup.Create().WithConfig(Akka.Configuration.ConfigurationFactory
-                .ParseString("akka { loggers = [], loglevel = WARNING, stdout-loglevel = OFF }")
-                .WithFallback(configuration.ToConfig())));
+        // The circuits' clock stands still. Otherwise the log would soon say that node-2 does not answer.
+        _system = ActorSystem.Create("node-1", VirtualCircuits.Setup(
+            configuration.ToSettings(), "akka { loggers = [], loglevel = WARNING, stdout-loglevel = OFF }"));
         Circuits.AddPeer("node-2", "akka://creto/user/replica");
-        var listener = _system.ActorOf(Props.Create(() => new Listener(_log.Writer)));
+        var listener = new RecordingRef(_system, entry => _log.Writer.TryWrite($"{((LogEvent)entry).Message}"));
         _system.EventStream.Subscribe(listener, typeof(Warning));
         _system.EventStream.Subscribe(listener, typeof(Error));
         _followed = FollowedFile.Start(_file, configuration, _system);
@@ -161,9 +161,4 @@ public sealed class FollowedFileTests : IAsyncLifetime
     }
 
     private async Task<string> NextAsync() => await _log.Reader.ReadAsync().AsTask().WaitAsync(Await.Limit);
-
-    private sealed class Listener : ReceiveActor
-    {
-        public Listener(ChannelWriter<string> log) => Receive<LogEvent>(entry => log.TryWrite($"{entry.Message}"));
-    }
 }

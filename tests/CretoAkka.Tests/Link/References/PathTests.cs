@@ -129,6 +129,7 @@ public sealed class PathTests : RemoteNetworkTest
             : Node("a", more: Warnings + protection);
         a.Circuits.AddPeer("b", CreateTestProbe().Ref);
         var peer = a.Circuits.GetActor("b");
+        IgnoreMessages(Pauses.IsWarning);
         a.System.EventStream.Subscribe(TestActor, typeof(Warning));
         var byPath = Resolve(isRemote ? Node("stranger") : a, peer.Path.ToSerializationFormatWithAddress(a.Address));
 
