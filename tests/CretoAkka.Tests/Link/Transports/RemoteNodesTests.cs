@@ -15,7 +15,7 @@ public sealed class RemoteNodesTests : RemoteNetworkTest
     [InlineData("untrusted-mode = off", CircuitState.Open)]
     [InlineData("untrusted-mode = on", CircuitState.Closed)]
     [InlineData("untrusted-mode = on, trusted-selection-paths = [\"/user/creto\"]", CircuitState.Closed)]
-    public void Commands_from_untrusted_nodes_are_blocked_and_their_messages_are_delivered(
+    public async Task Commands_from_untrusted_nodes_are_blocked_and_their_messages_are_delivered(
         string remote, CircuitState expected)
     {
         var a = Node("a", more: $"akka.remote {{ {remote} }}");
@@ -31,7 +31,9 @@ public sealed class RemoteNodesTests : RemoteNetworkTest
 
         near.ExpectMsg("behind it", TimeSpan.FromSeconds(20));
         AwaitAssert(() => Assert.Equal(1, b.Circuits.GetMessages("a").Ledger.Delivered), TimeSpan.FromSeconds(10));
-        Assert.Equal(expected, a.Circuits.GetState("c"));
+        // The commands have arrived, but may still wait in their mailboxes. This question takes the same way.
+        var position = await a.Circuits.Supervisor.Ask<Position>(new GetState("c"), TimeSpan.FromSeconds(20));
+        Assert.Equal(expected, position.State);
         Assert.Equal(expected == CircuitState.Closed, a.Circuits.FindPeer("d") is not null);
     }
 
