@@ -32,7 +32,7 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/setup-dotnet@v4
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - if: github.event_name == 'push' || github.event_name == 'pull_request'
         run: .ci/run
         timeout-minutes: 60

@@ -28,8 +28,8 @@ internal sealed class Crash(ExtendedActorSystem system)
     /// <summary>Runs a mailbox of the default dispatcher, unless it belongs to the application.</summary>
     public void Run(IRunnable mailbox)
     {
-        if (LiveActor.OwnerOf(mailbox) is not { } actor || !IsOfApplication(actor))
-            mailbox.Run();
+        if (MailboxStep.OwnerOf(mailbox) is not { } actor || !IsOfApplication(actor))
+            MailboxStep.Run(mailbox);
         else if (_isTerminating)
             Abandon(actor);
         else

@@ -17,10 +17,9 @@ internal sealed class RunQueue(int seed, ForeignWakeUps wakeUps)
 
     private const string InternalDispatcher = "akka.actor.internal-dispatcher";
 
-    // With a throughput of 1, Akka still handles two messages in a run. The deadline ends the run after the first.
     private const string Hocon = $$"""
         {{MailboxExecutor.Hocon}}
-        akka.actor.default-dispatcher { type = Dispatcher, throughput = 1, throughput-deadline-time = 1ms }
+        akka.actor.default-dispatcher.type = Dispatcher
         akka.actor.internal-dispatcher.type = Dispatcher
         akka.loggers-dispatcher = {{InternalDispatcher}}
         akka.scheduler.implementation = "CretoAkka.Testing.SeededScheduler, CretoAkka.Testing"
@@ -49,7 +48,7 @@ internal sealed class RunQueue(int seed, ForeignWakeUps wakeUps)
     /// <param name="name">The name of the system.</param>
     /// <param name="config">The settings of the system.</param>
     /// <param name="setup">Further setups of the system.</param>
-    /// <param name="run">Runs a mailbox of the default dispatcher when its turn has come.</param>
+    /// <param name="run">Runs one message of a mailbox of the default dispatcher, when its turn has come.</param>
     public ActorSystem CreateSystem(string name, Config config, ActorSystemSetup setup, Action<IRunnable> run)
     {
         config = ConfigurationFactory.ParseString(Hocon).WithFallback(config);

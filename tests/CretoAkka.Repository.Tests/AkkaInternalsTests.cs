@@ -47,9 +47,9 @@ public sealed class AkkaInternalsTests
             package => (string)package.Attribute("Include")!, package => (string)package.Attribute("Version")!);
 
         // Dependabot raises the lower bound to try a new patch release.
-        Assert.Matches(@"^\[1\.5\.\d+, 1\.5\.9999\]$", packages.Descendants("AkkaVersions").Single().Value);
         Assert.All(
             ["Akka", "Akka.Remote", "Akka.Cluster", "Akka.Persistence", "Akka.Hosting", "Akka.TestKit"],
-            package => Assert.Equal("$(AkkaVersions)", versions[package]));
+            package => Assert.Matches(
+                @"^\[1\.5\.\d+, 1\.5\.9999\]$", packages.Descendants(versions[package][2..^1]).Single().Value));
     }
 }

@@ -103,7 +103,8 @@ public sealed class SettingsTests(Certificates certificates) : TransportTest(cer
 
         var refusal = Record.Exception(() => StartNode(Driver.Sockets, Tcp.Set(setting)))!.Message;
 
-        var advice = refusal[refusal.IndexOf(Line, StringComparison.Ordinal)..(refusal.LastIndexOf('"') + 1)];
+        var end = refusal.LastIndexOf('"', StringComparison.Ordinal) + 1;
+        var advice = refusal[refusal.IndexOf(Line, StringComparison.Ordinal)..end];
         Assert.NotNull(Type.GetType(advice[Line.Length..].Trim('"')));
         Assert.Contains("DotNetty", advice, StringComparison.Ordinal);
     }

@@ -60,7 +60,7 @@ internal sealed class PageEndpoints
     private static string PageLink(HttpRequest request)
     {
         var path = request.PathBase.Add(request.Path).ToUriComponent();
-        var last = path[(path.LastIndexOf('/') + 1)..];
+        var last = path[(path.LastIndexOf('/', StringComparison.Ordinal) + 1)..];
         return last.Length == 0 ? "." : "./" + last;
     }
 

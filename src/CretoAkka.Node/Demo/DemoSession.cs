@@ -53,7 +53,7 @@ internal sealed class DemoSession
             visible: _view is PlainView, faulty: _options.Tour == TourKind.None ? null : Cluster.Victim,
             stopsAllNodes: true);
         foreach (var line in Banner.Lines(ports, _creto, _settings, _options, _page.Token))
-            await _talk.WriteLineAsync(line);
+            await _talk.WriteLineAsync(line, CancellationToken.None);
         RunSummary summary;
         FaultTour tour;
         await using (var cluster = Cluster.Start(_page.Configuration.ToConfig(), _settings, store, _view.Changed))
@@ -67,8 +67,9 @@ internal sealed class DemoSession
             _view.End();
         }
         if (input is null)
-            await _talk.WriteLineAsync(string.Join(_talk.NewLine, Epilogue.Lines(tour.Faults, summary, _failedChecks)));
-        await _talk.WriteLineAsync(summary.ToJson());
+            await _talk.WriteLineAsync(
+                string.Join(_talk.NewLine, Epilogue.Lines(tour.Faults, summary, _failedChecks)), CancellationToken.None);
+        await _talk.WriteLineAsync(summary.ToJson(), CancellationToken.None);
         return summary.ExitStatus;
     }
 

@@ -73,7 +73,7 @@ internal sealed class InputRun(
             if (operation.Value is { } value)
                 await put(operation.Key, value, cancellation);
             else if (await get(operation.Key, cancellation) is { } found)
-                await output.WriteLineAsync($"{operation.Key} = {found}");
+                await output.WriteLineAsync($"{operation.Key} = {found}", CancellationToken.None);
             else
                 await SayAsync(number, $"'{operation.Key}' has no value.");
             return true;

@@ -36,12 +36,13 @@ internal sealed class PeersRun(
         try
         {
             var token = options.Token ?? node.Token ?? options.TokenOtherwise;
-            await output.WriteLineAsync(where + await client.ActAsync(act, token, cancellation));
+            await output.WriteLineAsync(
+                where + await client.ActAsync(act, token, cancellation), CancellationToken.None);
             return ExitStatus.Done;
         }
         catch (OperatorException e)
         {
-            await error.WriteLineAsync($"error: {where}{e.Message}");
+            await error.WriteLineAsync($"error: {where}{e.Message}", CancellationToken.None);
             return ExitStatus.Failed;
         }
     }
@@ -67,12 +68,12 @@ internal sealed class PeersRun(
             var node = NodeReading.TryParse(json)?.WithRunbookOf(url)
                 ?? throw new OperatorException($"{url} did not send the state of circuits. Check the address.");
             if (options.Json)
-                await output.WriteLineAsync(json);
+                await output.WriteLineAsync(json, CancellationToken.None);
             return node;
         }
         catch (OperatorException e) when (options.Nodes.Count > 1)
         {
-            await error.WriteLineAsync($"error: {e.Message}");
+            await error.WriteLineAsync($"error: {e.Message}", CancellationToken.None);
             return null;
         }
     }

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Dispatch;
 using Akka.Dispatch.MessageQueues;
@@ -76,10 +75,6 @@ internal sealed class LiveActor
         : ReferenceEquals(cell.Mailbox, mailbox) ? root
         : local.Children.Select(child => OwnerOf(mailbox, child)).FirstOrDefault(owner => owner is not null);
 
-    /// <summary>Returns the owner of a mailbox, even if its parent does not list it yet.</summary>
-    /// <remarks>Only the test kit calls this, so <see cref="PrivateMembers"/> does not check its accessor.</remarks>
-    public static IActorRef? OwnerOf(IRunnable mailbox) => mailbox is Mailbox own ? CellOf(own)?.Self : null;
-
     /// <summary>Returns the descendants of a local actor that have started, each with its dispatcher's ID.</summary>
     public static IEnumerable<(IActorRef Actor, string Dispatcher)> Descendants(IActorRef parent) =>
         ((ActorRefWithCell)parent).Children.OfType<ActorRefWithCell>().SelectMany(
@@ -118,7 +113,4 @@ internal sealed class LiveActor
         SelectParent => [from.Parent],
         _ => [],
     };
-
-    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_Actor")]
-    private static extern ActorCell? CellOf(Mailbox mailbox);
 }

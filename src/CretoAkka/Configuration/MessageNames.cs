@@ -43,7 +43,9 @@ internal static class MessageNames
     // A type's namespace usually equals the name of its assembly, or begins with that name.
     private static Type? Find(string name, Assembly? application)
     {
-        for (var dot = name.LastIndexOf('.'); dot > 0; dot = name.LastIndexOf('.', dot - 1))
+        for (var dot = name.LastIndexOf('.', StringComparison.Ordinal);
+            dot > 0;
+            dot = name.LastIndexOf('.', dot - 1, StringComparison.Ordinal))
         {
             if (Load(name[..dot])?.GetType(name) is { } type)
                 return type;

@@ -116,7 +116,7 @@ internal sealed class SequenceConverters : JsonConverterFactory
         public override void Write(Utf8JsonWriter writer, IEnumerable<T> value, JsonSerializerOptions options)
         {
             if (LazySequences.IsLazy(value))
-                LazySequences.Write(writer, value, ShapeOf(options.GetTypeInfo(typeof(T))));
+                LazySequences.Write(writer, value, ShapeOf(options.GetTypeInfo<T>()));
             else
                 JsonSerializer.Serialize(writer, value as IReadOnlyCollection<T> ?? [.. value], options);
         }

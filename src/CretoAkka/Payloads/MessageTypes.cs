@@ -78,7 +78,7 @@ internal sealed class MessageTypes(MessageTable table, MessageTypes? previous = 
     // Checks the whole name first, and constructs no type yet.
     private Parsed? ParseList(string name, int levels)
     {
-        if (levels > MaxLevels || !name.EndsWith(']'))
+        if (levels > MaxLevels || !name.EndsWith(']', StringComparison.Ordinal))
             return null;
         if (name.EndsWith("[]", StringComparison.Ordinal))
             return ParseElement(name[..^2], levels)?.Inside(element => element.MakeArrayType());
@@ -94,7 +94,7 @@ internal sealed class MessageTypes(MessageTable table, MessageTypes? previous = 
         if ((Known(name) ?? Supertypes.GetValueOrDefault(name)) is { } known)
             return new(levels, () => known);
         if (name.StartsWith(NullablePrefix, StringComparison.Ordinal)
-            && name.EndsWith(']')
+            && name.EndsWith(']', StringComparison.Ordinal)
             && Known(name[NullablePrefix.Length..^1]) is { IsValueType: true } value)
             return new(levels, () => typeof(Nullable<>).MakeGenericType(value));
         return ParseList(name, levels + 1);

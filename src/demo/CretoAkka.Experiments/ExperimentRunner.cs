@@ -22,27 +22,27 @@ internal sealed class ExperimentRunner(IAnsiConsole? terminal = null) : IExperim
     {
         if (!ProcessSignals.AreSupported)
         {
-            await error.WriteLineAsync($"error: {ProcessSignals.Unsupported}");
+            await error.WriteLineAsync($"error: {ProcessSignals.Unsupported}", CancellationToken.None);
             return ExitStatus.Failed;
         }
         try
         {
             var outcome = await RunAsync(options, new RunProgress(terminal, error, TimeProvider.System), cancellation);
-            await output.WriteAsync(TableText.Of(outcome.Table));
+            await output.WriteAsync(TableText.Of(outcome.Table), CancellationToken.None);
             if (options.Out is { } directory)
                 ExperimentFiles.Write(directory, ExperimentNames.Of(options.Kind), outcome);
             foreach (var fault in outcome.Table.Faults())
-                await error.WriteLineAsync(fault);
+                await error.WriteLineAsync(fault, CancellationToken.None);
             return outcome.Table.Faults().Any() ? ExitStatus.Failed : ExitStatus.Done;
         }
         catch (OperationCanceledException)
         {
-            await error.WriteLineAsync("error: interrupted.");
+            await error.WriteLineAsync("error: interrupted.", CancellationToken.None);
             return ExitStatus.Failed;
         }
         catch (Exception e) when (e is ExperimentException or IOException)
         {
-            await error.WriteLineAsync($"error: {e.Message}");
+            await error.WriteLineAsync($"error: {e.Message}", CancellationToken.None);
             return ExitStatus.Failed;
         }
     }

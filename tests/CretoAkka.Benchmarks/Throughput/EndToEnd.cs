@@ -75,7 +75,7 @@ internal sealed class EndToEnd : IAsyncDisposable
             "--clients", clients.ToString(CultureInfo.InvariantCulture), "--duration",
             string.Create(CultureInfo.InvariantCulture, $"{length.TotalSeconds:0}s")]);
         var output = await load.StandardOutput.ReadToEndAsync();
-        return JsonDocument.Parse(output.Split('\n', StringSplitOptions.RemoveEmptyEntries)[^1]).RootElement;
+        return JsonElement.Parse(output.Split('\n', StringSplitOptions.RemoveEmptyEntries)[^1]);
     }
 
     private async Task<long> ExecutedAsync()

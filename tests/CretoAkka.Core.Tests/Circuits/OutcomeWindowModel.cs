@@ -1,3 +1,4 @@
+using System.Globalization;
 using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Core.Tests.Circuits;
@@ -7,6 +8,10 @@ internal sealed class OutcomeWindowModel(FailureRateRule rule)
 {
     private readonly List<(long Slice, bool Failed)> _outcomes = [];
 
+    // The rate as the user wrote it. A cast would keep the binary error of the double, and put 0.4 above 2 of 5.
+    private readonly decimal _rate = decimal.Parse(
+        rule.FailureRate.ToString(CultureInfo.InvariantCulture), NumberStyles.Float, CultureInfo.InvariantCulture);
+
     public (int Count, int Failures) Counts => (_outcomes.Count, _outcomes.Count(outcome => outcome.Failed));
 
     public void Succeed(TimeSpan now) => Add(failed: false, now);
@@ -15,7 +20,7 @@ internal sealed class OutcomeWindowModel(FailureRateRule rule)
     {
         Add(failed: true, now);
         var (count, failures) = Counts;
-        return count >= rule.MinimumOutcomes && (decimal)failures >= (decimal)rule.FailureRate * count;
+        return count >= rule.MinimumOutcomes && failures >= _rate * count;
     }
 
     public void Clear() => _outcomes.Clear();

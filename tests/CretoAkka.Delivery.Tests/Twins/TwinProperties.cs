@@ -50,8 +50,8 @@ public sealed class TwinProperties(ITestOutputHelper output)
     {
         var rows = File.ReadLines(WorkingCopy.PathOf("docs/messages.md"))
             .SkipWhile(line => line != Heading)
-            .SkipWhile(line => !line.StartsWith('|'))
-            .TakeWhile(line => line.StartsWith('|'));
+            .SkipWhile(line => !line.StartsWith('|', StringComparison.Ordinal))
+            .TakeWhile(line => line.StartsWith('|', StringComparison.Ordinal));
 
         Assert.Equal(Difference.All, rows.Skip(2).Select(row => row.Split('|')[1].Trim()));
     }

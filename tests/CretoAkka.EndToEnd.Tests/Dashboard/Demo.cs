@@ -68,7 +68,7 @@ internal sealed class Demo : IAsyncDisposable
 
     /// <summary>Waits until node-1's API reports this state for its circuit to a peer.</summary>
     public Task StateAsync(string peer, string state) => Await.ThatAsync(
-        () => JsonDocument.Parse(_http.GetStringAsync(new Uri(Url, "/api/circuits")).Result).RootElement
+        () => JsonElement.Parse(_http.GetStringAsync(new Uri(Url, "/api/circuits")).Result)
             .GetProperty("circuits").EnumerateArray()
             .Any(one => one.GetProperty("peer").GetString() == peer && one.GetProperty("state").GetString() == state),
         $"the circuit to {peer} is {state}");

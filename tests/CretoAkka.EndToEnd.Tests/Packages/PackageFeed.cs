@@ -9,6 +9,7 @@ namespace CretoAkka.EndToEnd.Tests.Packages;
 public sealed class PackageFeed : IAsyncLifetime
 {
     private readonly DirectoryInfo _machine = Directory.CreateTempSubdirectory("creto-packages-");
+    private readonly DirectoryInfo _outside = Directory.CreateTempSubdirectory("creto-outside-");
 
     /// <summary>The version of all packages, read from its single definition.</summary>
     public static string Version { get; } = Regex.Match(
@@ -64,11 +65,15 @@ public sealed class PackageFeed : IAsyncLifetime
     public Task DisposeAsync()
     {
         _machine.Delete(recursive: true);
+        _outside.Delete(recursive: true);
         return Task.CompletedTask;
     }
 
     /// <summary>Returns a folder beside the clone, creating it if necessary.</summary>
     public string NewFolder(string name) => _machine.CreateSubdirectory(name).FullName;
+
+    /// <summary>Returns a folder outside the machine, where a restore can download other packages.</summary>
+    public string NewOutsideFolder(string name) => _outside.CreateSubdirectory(name).FullName;
 
     // Pack all projects in one process: starting a process for each would take longer than packing.
     private async Task PackAsync()

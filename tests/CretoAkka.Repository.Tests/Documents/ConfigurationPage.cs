@@ -67,7 +67,7 @@ internal static class ConfigurationPage
         var open = new Stack<(string Path, Section Section)>([("", new("", ""))]);
         foreach (var line in text.Split('\n').Select(l => l.Trim()))
         {
-            if (line.StartsWith('#'))
+            if (line.StartsWith('#', StringComparison.Ordinal))
             {
                 comment.Add(line[1..]);
                 continue;
@@ -81,7 +81,7 @@ internal static class ConfigurationPage
                 defaults[path] = "{}";
                 if (open.Count == 1 || comment.Count > 0)
                     sections.Add(section = Begin(path, comment));
-                if (!line.EndsWith('}'))
+                if (!line.EndsWith('}', StringComparison.Ordinal))
                     open.Push((path, section));
             }
             else if (line.Split(" = ", 2) is [var key, var value])
@@ -111,7 +111,7 @@ internal static class ConfigurationPage
     // The description ends at the comment's first empty line, where an example may follow.
     private static string Prose(List<string> comment) =>
         string.Join(' ', comment.TakeWhile(line => line.Length > 0).Select(line => line.Trim())).TrimEnd(':')
-            is var prose && prose.EndsWith('.')
+            is var prose && prose.EndsWith('.', StringComparison.Ordinal)
             ? prose
             : prose + ".";
 

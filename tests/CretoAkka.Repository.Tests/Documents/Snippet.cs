@@ -54,7 +54,7 @@ internal sealed class Snippet
 
     public Snippet(string code, string path = "", string earlierFile = "")
     {
-        var options = new CSharpParseOptions(LanguageVersion.CSharp14);
+        var options = new CSharpParseOptions(LanguageVersion.CSharp15);
         var tree = CSharpSyntaxTree.ParseText(code, options, path);
         var isProgram = tree.GetCompilationUnitRoot().Members.Any(member => member is GlobalStatementSyntax);
         _compilation = CSharpCompilation.Create(

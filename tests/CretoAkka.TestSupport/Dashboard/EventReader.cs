@@ -37,7 +37,7 @@ internal sealed class EventReader : IAsyncDisposable
         var item = _events.Current;
         if (item.EventId is { Length: > 0 } id)
             LastEventId = id;
-        return (item.EventType, JsonDocument.Parse(item.Data).RootElement);
+        return (item.EventType, JsonElement.Parse(item.Data));
     }
 
     /// <summary>Returns the first event of a kind that satisfies the condition.</summary>

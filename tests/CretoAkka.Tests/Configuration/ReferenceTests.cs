@@ -208,7 +208,8 @@ public sealed class ReferenceTests
 
     private static string CommentAbove(int line)
     {
-        var above = Lines[..(line - 1)].Reverse().TakeWhile(l => l.TrimStart().StartsWith('#')).Reverse();
+        var above = Lines[..(line - 1)].Reverse()
+            .TakeWhile(l => l.TrimStart().StartsWith('#', StringComparison.Ordinal)).Reverse();
         return string.Create(CultureInfo.InvariantCulture, $"{line}: {string.Join(' ', above)}");
     }
 }

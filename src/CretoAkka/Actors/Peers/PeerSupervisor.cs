@@ -410,7 +410,7 @@ internal static class CircuitName
     // An escape sequence must not be cut in half: the name would not be valid.
     private static string Cut(string escaped)
     {
-        var escape = escaped.LastIndexOf('%', MaxLength - 1);
+        var escape = escaped.LastIndexOf('%', MaxLength - 1, StringComparison.Ordinal);
         return escape > MaxLength - EscapeLength ? escaped[..escape] : escaped[..MaxLength];
     }
 }

@@ -406,7 +406,7 @@ internal sealed class TextCursor(string text, string source)
 {
     private int _index;
     private int _line = 1;
-    private int _lineStart = text.StartsWith('\uFEFF') ? 1 : 0;
+    private int _lineStart = text.StartsWith('\uFEFF', StringComparison.Ordinal) ? 1 : 0;
 
     /// <summary>Stands for the end of the text. No text contains this character.</summary>
     public const char End = '\uFFFF';

@@ -90,7 +90,8 @@ internal sealed class AkkaKeys
     }
 
     private static IEnumerable<string> NamesIn(ObjectNode known, string path) => known.Fields.Keys
-        .Concat(NotInReference.Where(key => key[..key.LastIndexOf('.')] == path).Select(key => key.Split('.')[^1]))
+        .Concat(NotInReference.Where(key => key[..key.LastIndexOf('.', StringComparison.Ordinal)] == path)
+            .Select(key => key.Split('.')[^1]))
         .Order(StringComparer.Ordinal);
 
     // Returns the known key that was probably meant, or null if the key may belong to a plugin or to the application.

@@ -50,7 +50,7 @@ internal static class DisabledRules
         var path = string.Join('.', rule.Above.Append(rule.Name).Select(HoconText.Segment).Prepend(CretoKeys.Root));
         return
             from leaf in section.Find([.. rule.Above, rule.Name])?.Leaves(path) ?? []
-            let key = leaf.Path[(leaf.Path.LastIndexOf('.') + 1)..]
+            let key = leaf.Path[(leaf.Path.LastIndexOf('.', StringComparison.Ordinal) + 1)..]
             let usual = reference.Find([CretoKeys.Root, rule.Section, rule.Name, key]) as TextNode
             where key != "enabled" && (leaf.Value as TextNode)?.Text != usual?.Text
             orderby leaf.Value.Origin.Line, key

@@ -39,5 +39,5 @@ internal static class KeySuggestion
 
     // Returns the last segment of a key in one spelling, so that MaxFailures equals max-failures.
     private static string NameOf(string key) =>
-        string.Concat(key[(key.LastIndexOf('.') + 1)..].Where(char.IsLetterOrDigit)).ToUpperInvariant();
+        string.Concat(key.Split('.')[^1].Where(char.IsLetterOrDigit)).ToUpperInvariant();
 }

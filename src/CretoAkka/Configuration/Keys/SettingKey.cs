@@ -134,7 +134,9 @@ internal sealed class SettingKeyTable<TDraft>
 
     private static IEnumerable<string> Above(string path)
     {
-        for (var dot = path.LastIndexOf('.'); dot > 0; dot = path.LastIndexOf('.', dot - 1))
+        for (var dot = path.LastIndexOf('.', StringComparison.Ordinal);
+            dot > 0;
+            dot = path.LastIndexOf('.', dot - 1, StringComparison.Ordinal))
             yield return path[..dot];
     }
 }

@@ -50,5 +50,5 @@ internal static class NearestKey
         return previous[b.Length];
     }
 
-    private static string Last(string key) => key[(key.LastIndexOf('.') + 1)..];
+    private static string Last(string key) => key[(key.LastIndexOf('.', StringComparison.Ordinal) + 1)..];
 }

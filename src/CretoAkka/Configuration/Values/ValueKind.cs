@@ -280,7 +280,7 @@ internal sealed class Duration(TimeSpan min, TimeSpan max) : ValueKind<TimeSpan>
     private static bool TryReadIso(string text, out TimeSpan value)
     {
         value = default;
-        if (!text.StartsWith('P'))
+        if (!text.StartsWith('P', StringComparison.Ordinal))
             return false;
         try
         {

@@ -76,9 +76,9 @@ internal sealed class FlappingLink : IFault
         while (!_ended.Task.IsCompleted)
         {
             link.Freeze();
-            await Task.WhenAny(Task.Delay(Frozen), _ended.Task);
+            await _ended.Task.WaitAsync(Frozen).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             link.Thaw();
-            await Task.WhenAny(Task.Delay(Thawed), _ended.Task);
+            await _ended.Task.WaitAsync(Thawed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 }

@@ -25,22 +25,23 @@ internal sealed class LoadRun(LoadOptions options, IAnsiConsole? terminal, TextW
             var (took, unread) = await RunAsync(target, cancellation);
             var why = options.Check ? _meter.WhyNotLinearizable() : null;
             if (why is not null)
-                await error.WriteLineAsync($"error: {why}");
+                await error.WriteLineAsync($"error: {why}", CancellationToken.None);
             if (unread > 0)
                 await error.WriteLineAsync(
-                    "error: some keys could not be read at the end, so lost writes cannot be ruled out.");
+                    "error: some keys could not be read at the end, so lost writes cannot be ruled out.",
+                    CancellationToken.None);
             var summary = new LoadSummary(
                 _meter.Snapshot(), took, _meter.Retries, _meter.LongestPauseUntil(took),
                 options.Check ? why is null : null)
             {
                 Unread = unread,
             };
-            await output.WriteLineAsync(summary.ToJson());
+            await output.WriteLineAsync(summary.ToJson(), CancellationToken.None);
             return summary.ExitStatus;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            await error.WriteLineAsync($"error: {e.Message}");
+            await error.WriteLineAsync($"error: {e.Message}", CancellationToken.None);
             return ExitStatus.Misuse;
         }
     }

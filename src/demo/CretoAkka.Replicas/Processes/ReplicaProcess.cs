@@ -46,15 +46,15 @@ internal sealed class ReplicaProcess(FileInfo file, TextWriter output, TextWrite
         await using (var http = await NodeHttp.StartAsync(session.Node, ports[0], page: null, panel: null, isPagePublic))
         {
             foreach (var line in session.Banner(http.Url))
-                await output.WriteLineAsync(line);
+                await output.WriteLineAsync(line, CancellationToken.None);
             session.Join();
             using var followed = FollowedFile.Start(file, configuration, session.Node.System!.Actors);
             whyEnded = await session.EndAsync(cancellation);
         }
         var summary = await session.StopAsync();
         if (whyEnded is not null)
-            await error.WriteLineAsync($"error: {whyEnded}");
-        await output.WriteLineAsync(summary.ToJson());
+            await error.WriteLineAsync($"error: {whyEnded}", CancellationToken.None);
+        await output.WriteLineAsync(summary.ToJson(), CancellationToken.None);
         return summary.IsOk ? ExitStatus.Done : ExitStatus.Failed;
     }
 

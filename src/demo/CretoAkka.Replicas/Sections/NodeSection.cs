@@ -71,7 +71,9 @@ internal sealed class NodeSection(Config config, string name, string source)
     // A plain value in place of a section would hide all keys of that section.
     private void RefuseNoSection(string key)
     {
-        for (var dot = key.IndexOf('.', StringComparison.Ordinal); dot > 0; dot = key.IndexOf('.', dot + 1))
+        for (var dot = key.IndexOf('.', StringComparison.Ordinal);
+            dot > 0;
+            dot = key.IndexOf('.', dot + 1, StringComparison.Ordinal))
         {
             if (Value(key[..dot]) is { } value && !value.IsObject())
                 throw Wrong(key[..dot], "a section in { }");

@@ -23,5 +23,6 @@ internal static class ClientNames
         .Select(index => string.Create(CultureInfo.InvariantCulture, $"{node}/{index}"));
 
     /// <summary>Returns the node that receives a client's replies.</summary>
-    public static string HomeOf(string client) => client[..Math.Max(0, client.LastIndexOf('/'))];
+    public static string HomeOf(string client) =>
+        client[..Math.Max(0, client.LastIndexOf('/', StringComparison.Ordinal))];
 }

@@ -46,6 +46,6 @@ public sealed class ConfiguredRunTests : IDisposable
 
         var status = await new DemoRun(options, console).RunAsync(CancellationToken.None);
 
-        return (status, JsonDocument.Parse(_output.ToString().TrimEnd('\n').Split('\n')[^1]).RootElement);
+        return (status, JsonElement.Parse(_output.ToString().TrimEnd('\n').Split('\n')[^1]));
     }
 }

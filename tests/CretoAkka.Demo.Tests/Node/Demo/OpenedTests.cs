@@ -59,6 +59,6 @@ public sealed class OpenedTests
         await registry.CollectAndExportAsTextAsync(text);
         return Encoding.UTF8.GetString(text.ToArray()).Split('\n')
             .Where(line => line.StartsWith("circuit_breaker_trips_total{", StringComparison.Ordinal))
-            .Sum(line => long.Parse(line[(line.LastIndexOf(' ') + 1)..], CultureInfo.InvariantCulture));
+            .Sum(line => long.Parse(line.Split(' ')[^1], CultureInfo.InvariantCulture));
     }
 }

@@ -156,7 +156,9 @@ public sealed class ViewTests
         view.Changed("node-1", refused);
         view.Changed("node-2", refused);
 
-        Assert.Equal(["node-1:", "node-2:", "node-1:"], output.ToString().Split(' ').Where(word => word.EndsWith(':')));
+        Assert.Equal(
+            ["node-1:", "node-2:", "node-1:"],
+            output.ToString().Split(' ').Where(word => word.EndsWith(':', StringComparison.Ordinal)));
     }
 
     [Fact]

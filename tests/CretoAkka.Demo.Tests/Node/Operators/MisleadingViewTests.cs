@@ -53,7 +53,7 @@ public sealed class MisleadingViewTests : IDisposable
         var seen = await ReadAfterAsync(views, seconds: 10);
 
         Assert.Equal(alert, (string?)seen.Json["quorum"]!["alert"]);
-        Assert.Equal(weights[..^1].Max(), seen.Metric("quorum_weight", "heaviest"));
+        Assert.Equal(weights.SkipLast(1).Max(), seen.Metric("quorum_weight", "heaviest"));
     }
 
     [Theory]

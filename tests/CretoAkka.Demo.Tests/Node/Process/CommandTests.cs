@@ -22,7 +22,7 @@ public sealed class CommandTests
 
         Assert.Equal(["a = 1", "b = two words"], node.Output);
         Assert.Contains("line 5: expected PUT key value or GET key, not 'GO'.", node.Error);
-        var summary = JsonDocument.Parse(node.Error.Last()).RootElement;
+        var summary = JsonElement.Parse(node.Error.Last());
         Assert.Equal(2, summary.GetProperty("committed").GetInt64());
         Assert.Equal(2, summary.GetProperty("reads").GetInt64());
         Assert.Equal("ok", summary.GetProperty("result").GetString());

@@ -12,7 +12,7 @@ public sealed class DashboardTests
 
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
     private static readonly JsonElement Dashboard =
-        JsonDocument.Parse(File.ReadAllText(PrometheusServer.Of("dashboard.json"))).RootElement;
+        JsonElement.Parse(File.ReadAllText(PrometheusServer.Of("dashboard.json")));
 
     [PrometheusFact]
     public async Task Every_query_of_the_dashboard_has_data_while_the_demo_runs()

@@ -130,7 +130,7 @@ public sealed class DemoTests : IDisposable
         var absent = await _http.GetAsync(new Uri(url, "/kv/nowhere"));
         var large = await _http.PutAsync(new Uri(url, "/kv/a"), new ByteArrayContent(new byte[8 * 1024 + 1]));
         var largest = await _http.PutAsync(new Uri(url, "/kv/a"), new ByteArrayContent(new byte[8 * 1024]));
-        var circuits = JsonDocument.Parse(await _http.GetStringAsync(new Uri(url, "/api/circuits"))).RootElement;
+        var circuits = JsonElement.Parse(await _http.GetStringAsync(new Uri(url, "/api/circuits")));
 
         Assert.Equal(HttpStatusCode.NotFound, absent.StatusCode);
         Assert.Equal(HttpStatusCode.RequestEntityTooLarge, large.StatusCode);

@@ -20,7 +20,7 @@ public sealed class InputFileTests(InputFileRun run) : IClassFixture<InputFileRu
     [Fact]
     public void The_summary_is_the_last_line_on_standard_error()
     {
-        var summary = JsonDocument.Parse(run.Error.Last()).RootElement;
+        var summary = JsonElement.Parse(run.Error.Last());
 
         Assert.Equal(2, summary.GetProperty("committed").GetInt64());
         Assert.Equal(2, summary.GetProperty("reads").GetInt64());

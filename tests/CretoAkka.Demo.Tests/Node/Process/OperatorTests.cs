@@ -49,7 +49,7 @@ public sealed class OperatorTests
 
         await using var list = CretoTool.Start("peers", (await demo.UrlAsync()).ToString(), "--json");
         Assert.Equal(0, await list.ExitAsync());
-        Assert.Equal("node-1", JsonDocument.Parse(list.Output.Last()).RootElement.GetProperty("node").GetString());
+        Assert.Equal("node-1", JsonElement.Parse(list.Output.Last()).GetProperty("node").GetString());
 
         watch.Interrupt();
         Assert.Equal(0, await watch.ExitAsync());

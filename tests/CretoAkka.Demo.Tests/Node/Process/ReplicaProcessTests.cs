@@ -353,7 +353,7 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
     private async Task<string?> StateAsync(string name, string of)
     {
         var circuits = await _http.GetStringAsync(new Uri(_group.UrlOf(name), "/api/circuits"));
-        return JsonDocument.Parse(circuits).RootElement.GetProperty("circuits").EnumerateArray()
+        return JsonElement.Parse(circuits).GetProperty("circuits").EnumerateArray()
             .Single(circuit => circuit.GetProperty("peer").GetString() == of).GetProperty("state").GetString();
     }
 

@@ -23,7 +23,7 @@ public sealed class SimulationRunnerTests : IDisposable
         Assert.All(lines[..^1], line => Assert.Matches(
             @"^\d+/2 runs, \d+\.\d virtual hours a second, 0 violations$", line));
         Assert.StartsWith("2/2 runs, ", lines[^2], StringComparison.Ordinal);
-        var sums = JsonDocument.Parse(lines[^1]).RootElement;
+        var sums = JsonElement.Parse(lines[^1]);
         Assert.Equal((2, 0), (sums.GetProperty("runs").GetInt32(), sums.GetProperty("violations").GetInt32()));
         Assert.True(sums.GetProperty("virtualHours").GetDouble() >= 2 * 10 / 60.0 - 0.01);
         Assert.All(

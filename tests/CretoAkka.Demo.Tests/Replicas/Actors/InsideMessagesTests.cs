@@ -12,7 +12,8 @@ public sealed class InsideMessagesTests
         .. new[] { typeof(ReplicaProtocol), typeof(GatewayProtocol) }.SelectMany(type => type.GetNestedTypes()),
         .. new[] { typeof(ReplicaActor), typeof(GatewayActor), typeof(NextKinds) }
             .SelectMany(type => type.GetNestedTypes(BindingFlags.NonPublic))
-            .Where(type => !type.Name.StartsWith('<') && type.Name != "Outstanding")]; // State, not a message.
+            .Where(type => !type.Name.StartsWith('<', StringComparison.Ordinal)
+                && type.Name != "Outstanding")]; // State, not a message.
 
     [Theory]
     [MemberData(nameof(Told))]

@@ -36,7 +36,7 @@ public sealed class LoadTests : IDisposable
         operations.Add(new Operation("a", true, "y", TimeSpan.Zero, null));
 
         var summary = new LoadSummary(operations, TimeSpan.FromSeconds(10), 3, TimeSpan.FromSeconds(2), true);
-        var json = JsonDocument.Parse(summary.ToJson()).RootElement;
+        var json = JsonElement.Parse(summary.ToJson());
 
         Assert.Equal(0, summary.ExitStatus);
         Assert.Equal(500, json.GetProperty("p50Ms").GetDouble());

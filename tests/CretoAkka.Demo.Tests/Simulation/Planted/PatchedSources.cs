@@ -119,7 +119,7 @@ internal static class PatchedSources
             .Select(path => MetadataReference.CreateFromFile(path));
 
     private static SyntaxTree Parse(string path, string text) => CSharpSyntaxTree.ParseText(
-        SourceText.From(text, Encoding.UTF8), CSharpParseOptions.Default.WithLanguageVersion(LanguageVersion.CSharp14),
+        SourceText.From(text, Encoding.UTF8), CSharpParseOptions.Default.WithLanguageVersion(LanguageVersion.CSharp15),
         path);
 
     // Deliberately not collectible: the runtime once crashed with an access violation in collectible code.

@@ -100,7 +100,7 @@ public sealed class ControlTests
         host.Circuits.ForceOpen("node-3");
 
         using var refused = await host.ActAsync("node-2", "force-open");
-        var reply = JsonDocument.Parse(await refused.Content.ReadAsStringAsync()).RootElement;
+        var reply = JsonElement.Parse(await refused.Content.ReadAsStringAsync());
         Assert.Equal(
             (HttpStatusCode.Conflict, "BudgetSpent"), (refused.StatusCode, reply.GetProperty("reply").GetString()));
 
@@ -205,7 +205,7 @@ public sealed class ControlTests
         var all = await host.Http.GetStringAsync(new Uri(host.Url, "/api/circuits"));
         Assert.DoesNotContain("<script", all, StringComparison.Ordinal);
         Assert.Equal(
-            peer, JsonDocument.Parse(all).RootElement.GetProperty("circuits")[0].GetProperty("peer").GetString());
+            peer, JsonElement.Parse(all).GetProperty("circuits")[0].GetProperty("peer").GetString());
         await AssertAsync(
             host.ActAsync(peer + "x", "reset"), HttpStatusCode.NotFound, $"There is no peer '{peer}x'.");
     }

@@ -75,5 +75,5 @@ public sealed class TroubleTests
         (await NodeAsync(host)).GetProperty("circuits").EnumerateArray().Single();
 
     private static async Task<JsonElement> NodeAsync(DashboardHost host) =>
-        JsonDocument.Parse(await host.Http.GetStringAsync(new Uri(host.Url, "/api/circuits"))).RootElement;
+        JsonElement.Parse(await host.Http.GetStringAsync(new Uri(host.Url, "/api/circuits")));
 }
