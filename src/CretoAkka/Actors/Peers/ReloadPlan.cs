@@ -61,7 +61,7 @@ internal sealed record PresentPeer(PeerId Id, PeerSettings Settings, PeerRole Ro
 }
 
 /// <summary>One step of a reload.</summary>
-internal abstract record PeerChange(PeerId Peer)
+internal closed record PeerChange(PeerId Peer)
 {
     /// <summary>The settings no longer hold a peer. It stays if anything else holds or uses it.</summary>
     public sealed record Release(PeerId Peer) : PeerChange(Peer);

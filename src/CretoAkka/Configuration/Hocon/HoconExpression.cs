@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace CretoAkka.Configuration.Hocon;
 
 /// <summary>A value as it was written, with unresolved substitutions.</summary>
-internal abstract record HoconExpression(ConfigurationOrigin Origin);
+internal closed record HoconExpression(ConfigurationOrigin Origin);
 
 /// <summary>A text, with or without quotes.</summary>
 internal sealed record TextExpression(string Text, ConfigurationOrigin Origin) : HoconExpression(Origin)

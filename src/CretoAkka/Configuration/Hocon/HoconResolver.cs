@@ -144,7 +144,6 @@ internal sealed class HoconResolver(ObjectExpression root, Func<string, string?>
             SubstitutionExpression substitution => EvaluateSubstitution(substitution),
             ConcatenationExpression parts => Concatenate(parts),
             AppendExpression append => Concatenate(append.Meaning),
-            _ => throw new InvalidOperationException($"No value is written as a {expression.GetType().Name}."),
         };
     }
 

@@ -4,10 +4,8 @@ using CretoAkka.Pbft.Messages;
 namespace CretoAkka.Pbft.Replication;
 
 /// <summary>An input to a replica.</summary>
-public abstract record ReplicaInput
+public closed record ReplicaInput
 {
-    private ReplicaInput() { }
-
     /// <summary>A frame arrived from an untrusted source.</summary>
     public sealed record ReceiveFrame(ReadOnlyMemory<byte> Frame) : ReplicaInput;
 

@@ -7,10 +7,8 @@ namespace CretoAkka.Pbft.Replication;
 /// An action or event from a replica. Outputs must be handled in order: nothing that follows a <see cref="Persist"/>,
 /// in this list or a later one, may be sent until the record is on disk.
 /// </summary>
-public abstract record ReplicaOutput
+public closed record ReplicaOutput
 {
-    private ReplicaOutput() { }
-
     /// <summary>Send to every other replica. Safety never depends on delivery.</summary>
     public sealed record Broadcast(SignedMessage Message) : ReplicaOutput
     {

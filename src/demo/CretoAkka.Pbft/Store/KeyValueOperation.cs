@@ -5,7 +5,7 @@ using CretoAkka.Pbft.Messages;
 namespace CretoAkka.Pbft.Store;
 
 /// <summary>An operation on the key-value store.</summary>
-public abstract record KeyValueOperation
+public closed record KeyValueOperation
 {
     private const byte PutTag = 1;
     private const byte GetTag = 2;

@@ -20,7 +20,7 @@ public sealed class KeyValueStore(int maxKeys = KeyValueLimits.Keys) : IStateMac
     {
         KeyValueOperation.Put put => Put(put.Key, put.Value),
         KeyValueOperation.Get get => Get(get.Key),
-        _ => new(KeyValueStatus.Invalid),
+        null => new(KeyValueStatus.Invalid),
     }).Encode();
 
     /// <summary>The digest of the snapshot. Computed on demand and cached until the next write.</summary>

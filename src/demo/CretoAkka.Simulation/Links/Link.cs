@@ -226,10 +226,8 @@ internal interface ILinkHost
 }
 
 /// <summary>The messages of a session between two nodes.</summary>
-internal abstract record LinkMessage
+internal closed record LinkMessage
 {
-    private LinkMessage() { }
-
     /// <summary>Opens a session, or pings its receiver.</summary>
     public sealed record Hello(ulong Nonce, long Incarnation, long Ping) : LinkMessage;
 
