@@ -22,6 +22,8 @@ internal sealed class ChildProcess : IAsyncDisposable
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
+        if (OperatingSystem.IsLinux() || OperatingSystem.IsWindows())
+            start.KillOnParentExit = true;
         configure?.Invoke(start);
         _process = new() { StartInfo = start };
         _process.OutputDataReceived += (_, line) => Record(_output, line.Data);
@@ -80,19 +82,20 @@ internal sealed class ChildProcess : IAsyncDisposable
         return _process.ExitCode;
     }
 
-    public void Signal(int number) => Assert.Equal(0, Kill(_process.Id, number));
+    public void Signal(PosixSignal signal) => Assert.True(_process.Signal(signal), "The process has ended.");
 
     /// <summary>Sends SIGINT, as Ctrl-C does.</summary>
-    public void Interrupt() => Signal(2);
+    public void Interrupt() => Signal(PosixSignal.SIGINT);
 
     /// <summary>Sends SIGTERM.</summary>
-    public void Terminate() => Signal(15);
+    public void Terminate() => Signal(PosixSignal.SIGTERM);
 
     /// <summary>Sends SIGSTOP. The process stops running, but its sockets stay open.</summary>
-    public void Hang() => Signal(OperatingSystem.IsMacOS() ? 17 : 19);
+    public void Hang() => Signal((PosixSignal)(OperatingSystem.IsMacOS() ? 17 : 19));
 
     /// <summary>Sends SIGCONT.</summary>
-    public void Resume() => Signal(OperatingSystem.IsMacOS() ? 19 : 18);
+    public void Resume() =>
+        Signal(OperatingSystem.IsWindows() ? throw new PlatformNotSupportedException() : PosixSignal.SIGCONT);
 
     /// <summary>Sends SIGKILL, and waits until the process has ended.</summary>
     public async Task KillAsync()
@@ -115,8 +118,4 @@ internal sealed class ChildProcess : IAsyncDisposable
         stream.Enqueue(line);
         _lines.Enqueue(line);
     }
-
-    [DllImport("libc", EntryPoint = "kill", ExactSpelling = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int Kill(int process, int signal);
 }

@@ -15,7 +15,6 @@ using ActorRaft;
 
 if (args is ["member", var self, var portList, .. var options])
 {
-    new Thread(ExitWithParent) { IsBackground = true }.Start();
     var system = await Member.StartAsync(self, portList.Split(','), isPlain: options is ["--plain"]);
     using var ctrlC = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
     using var sigterm = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
@@ -72,20 +71,14 @@ Process StartMember(string name)
     var start = new ProcessStartInfo("dotnet", [typeof(Raft).Assembly.Location, "member", name, ports, .. args])
     {
         UseShellExecute = false,
-        RedirectStandardInput = true,
         RedirectStandardOutput = true,
     };
+    if (OperatingSystem.IsLinux() || OperatingSystem.IsWindows())
+        start.KillOnParentExit = true;
     var process = Process.Start(start)!;
     process.OutputDataReceived += (_, e) => output.Writer.TryWrite((name, e.Data ?? ""));
     process.BeginOutputReadLine();
     return process;
-}
-
-// A member's input ends when the process that started it does.
-static void ExitWithParent()
-{
-    Console.In.ReadToEnd();
-    Environment.Exit(0);
 }
 
 static List<int> FreePorts()

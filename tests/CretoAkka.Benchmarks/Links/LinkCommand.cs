@@ -33,9 +33,8 @@ internal static class LinkCommand
         if (NetworkInterface.GetAllNetworkInterfaces()
             .Any(device => device.GetIPProperties().UnicastAddresses.Count > 0))
         {
-            using var inner = Process.Start(
+            var inner = await Process.RunAsync(
                 "unshare", ["-rn", "dotnet", typeof(LinkCommand).Assembly.Location, "link", .. args]);
-            await inner.WaitForExitAsync();
             return inner.ExitCode;
         }
         var (link, transport) = (new DelayedLink(), args is [] ? "" : Remote.RemotePair.DotNetty);

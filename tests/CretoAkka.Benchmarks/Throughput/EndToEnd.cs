@@ -58,8 +58,7 @@ internal sealed class EndToEnd : IAsyncDisposable
         var files = new ClusterFiles(Size, first, first + Size);
         files.Write(_folder.FullName);
         free.Dispose();
-        _replicas.AddRange(files.Names.Select(name =>
-            Start("replica", "--config", Path.Combine(_folder.FullName, $"{name}.conf"))));
+        _replicas.AddRange(files.Names.Select(name => StartReplica(Path.Combine(_folder.FullName, $"{name}.conf"))));
         foreach (var replica in _replicas)
             await replica.StandardOutput.ReadLineAsync(); // A replica prints its URL when it is ready.
         _urls = [.. Enumerable.Range(first + Size, Size)
@@ -69,13 +68,12 @@ internal sealed class EndToEnd : IAsyncDisposable
     // Runs the load tool, and returns the summary on its last line.
     private async Task<JsonElement> LoadAsync(int clients, TimeSpan length)
     {
-        using var load = Start([
-            "load", .. _urls.SelectMany(url => new[] { "--url", url }),
+        var load = await Process.RunAndCaptureTextAsync("dotnet", [
+            Node, "load", .. _urls.SelectMany(url => new[] { "--url", url }),
             "--keys", Path.Combine(_folder.FullName, "keys"),
             "--clients", clients.ToString(CultureInfo.InvariantCulture), "--duration",
             string.Create(CultureInfo.InvariantCulture, $"{length.TotalSeconds:0}s")]);
-        var output = await load.StandardOutput.ReadToEndAsync();
-        return JsonElement.Parse(output.Split('\n', StringSplitOptions.RemoveEmptyEntries)[^1]);
+        return JsonElement.Parse(load.StandardOutput.Split('\n', StringSplitOptions.RemoveEmptyEntries)[^1]);
     }
 
     private async Task<long> ExecutedAsync()
@@ -84,12 +82,10 @@ internal sealed class EndToEnd : IAsyncDisposable
         return status.RootElement.GetProperty("executed").GetInt64();
     }
 
-    private static Process Start(params string[] arguments)
-    {
-        var start = new ProcessStartInfo("dotnet") { UseShellExecute = false, RedirectStandardOutput = true };
-        start.ArgumentList.Add(Node);
-        foreach (var argument in arguments)
-            start.ArgumentList.Add(argument);
-        return Process.Start(start)!;
-    }
+    private static Process StartReplica(string settings) => Process.Start(
+        new ProcessStartInfo("dotnet", [Node, "replica", "--config", settings])
+        {
+            UseShellExecute = false,
+            RedirectStandardOutput = true,
+        })!;
 }

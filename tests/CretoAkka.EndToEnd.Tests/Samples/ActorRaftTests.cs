@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using Xunit.Abstractions;
 
 namespace CretoAkka.EndToEnd.Tests.Samples;
@@ -6,13 +8,14 @@ namespace CretoAkka.EndToEnd.Tests.Samples;
 /// <summary>Three processes of the sample ActorRaft lose their leader, with and without the library.</summary>
 [Collection("raft")]
 [Trait("Category", "Release")]
+[UnsupportedOSPlatform("windows")]
 public sealed class ActorRaftTests(ITestOutputHelper output)
 {
     private const int Runs = 5;
 
     [UnixFact]
     public Task A_killed_leader_is_replaced_sooner_with_circuits() =>
-        CompareAsync("killed", leader => leader.Signal(9), allowance: TimeSpan.Zero);
+        CompareAsync("killed", leader => leader.Signal(PosixSignal.SIGKILL), allowance: TimeSpan.Zero);
 
     [UnixFact]
     public Task A_leader_that_stops_in_order_is_replaced_sooner_with_circuits() =>

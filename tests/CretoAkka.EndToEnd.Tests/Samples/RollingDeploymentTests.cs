@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace CretoAkka.EndToEnd.Tests.Samples;
 
@@ -6,10 +8,11 @@ namespace CretoAkka.EndToEnd.Tests.Samples;
 /// Three processes of the cluster sample are replaced one by one, each at a new port, while they send numbers.
 /// </summary>
 [Trait("Rule", "peers")]
+[UnsupportedOSPlatform("windows")]
 public sealed class RollingDeploymentTests : IAsyncLifetime
 {
-    private const int SigKill = 9;
-    private const int SigTerm = 15;
+    private const PosixSignal SigKill = PosixSignal.SIGKILL;
+    private const PosixSignal SigTerm = PosixSignal.SIGTERM;
     private const string Resolver = "Akka.Cluster.SBR.SplitBrainResolverProvider, Akka.Cluster";
 
     private static readonly int[] Members = [1, 2, 3];
@@ -73,7 +76,7 @@ public sealed class RollingDeploymentTests : IAsyncLifetime
         process.Lines.Last(line => line.StartsWith("sent ", StringComparison.Ordinal))["sent ".Length..],
         CultureInfo.InvariantCulture));
 
-    private async Task DeployAsync(int signal, bool downs)
+    private async Task DeployAsync(PosixSignal signal, bool downs)
     {
         foreach (var member in Members)
             await StartAsync(member, downs, "Up");

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using System.Text.Json;
 using CretoAkka.Experiments.Measures;
 using CretoAkka.Experiments.Workers;
@@ -84,9 +85,9 @@ internal sealed class WorkerProcess : IAsyncDisposable
     }
 
     /// <summary>Suspends the process.</summary>
-    public void Hang() => ProcessSignals.Stop(_process.Id);
+    public void Hang() => ProcessSignals.Stop(_process);
 
-    public void Resume() => ProcessSignals.Continue(_process.Id);
+    public void Resume() => ProcessSignals.Continue(_process);
 
     /// <summary>Kills the process without a graceful shutdown.</summary>
     public async Task KillAsync()
@@ -150,6 +151,8 @@ internal sealed class WorkerProcess : IAsyncDisposable
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
         };
+        if (OperatingSystem.IsLinux())
+            start.KillOnParentExit = true; // A suspended worker would never see the end of its input.
         if (byDotnet)
             start.ArgumentList.Add(Path.Combine(AppContext.BaseDirectory, $"{Tool}.dll"));
         start.ArgumentList.Add(Command);
@@ -164,26 +167,19 @@ internal static class ProcessSignals
     /// <summary>The error message for systems without signals.</summary>
     public const string Unsupported = "experiments need signals to stop processes, which this system lacks.";
 
+    [UnsupportedOSPlatformGuard("windows")]
     public static bool AreSupported => OperatingSystem.IsLinux() || OperatingSystem.IsMacOS();
 
-    private static int StopSignal => OperatingSystem.IsMacOS() ? 17 : 19;
-
-    private static int ContinueSignal => OperatingSystem.IsMacOS() ? 19 : 18;
-
     /// <summary>Suspends a process. Its sockets stay open.</summary>
-    public static void Stop(int process) => Send(process, StopSignal);
+    // PosixSignal has no name for SIGSTOP.
+    public static void Stop(Process process) => Send(process, (PosixSignal)(OperatingSystem.IsMacOS() ? 17 : 19));
 
-    public static void Continue(int process) => Send(process, ContinueSignal);
+    public static void Continue(Process process) =>
+        Send(process, AreSupported ? PosixSignal.SIGCONT : throw new ExperimentException(Unsupported));
 
-    private static void Send(int process, int signal)
+    private static void Send(Process process, PosixSignal signal)
     {
-        if (!AreSupported)
-            throw new ExperimentException(Unsupported);
-        if (Kill(process, signal) != 0)
+        if (!process.Signal(signal))
             throw new ExperimentException("The experiment cannot stop or continue a process, because it has ended.");
     }
-
-    [DllImport("libc", EntryPoint = "kill", ExactSpelling = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int Kill(int process, int signal);
 }

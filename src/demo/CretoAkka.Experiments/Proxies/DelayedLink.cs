@@ -41,9 +41,7 @@ internal sealed class DelayedLink
         // The name, and then the flags IFF_TUN and IFF_NO_PI.
         if (Control(_device.SafeFileHandle, CreateDevice, [.. "far"u8, .. new byte[13], 0x01, 0x10, .. new byte[22]]) != 0)
             throw new IOException("Cannot create a TUN device.");
-        using var ip = Process.Start("sh", ["-ec", Routes]);
-        ip.WaitForExit();
-        if (ip.ExitCode != 0)
+        if (Process.Run("sh", ["-ec", Routes]).ExitCode != 0)
             throw new IOException("Cannot configure the TUN device. Install iproute2.");
         StartThread(Read);
     }
