@@ -160,9 +160,10 @@ public sealed partial class PeerCircuits
     /// <summary>
     /// Declares the traits of all messages of type <typeparamref name="T"/>, from now on. Traits that are passed to
     /// <see cref="Send"/> come first, then those of the most derived class, and then those of the most derived
-    /// interface. A message that has only the traits of two unrelated interfaces is refused.
+    /// interface. A message that has only the traits of two unrelated interfaces is refused. A union counts as an
+    /// interface of its cases, whether you send the union or only its case.
     /// </summary>
-    /// <typeparam name="T">A class, a struct or an interface.</typeparam>
+    /// <typeparam name="T">A class, a struct, an interface or a union.</typeparam>
     /// <param name="traits">
     /// Returns the traits of a message. The function must be thread-safe and must not block. If it throws, the message
     /// is refused.
@@ -205,7 +206,7 @@ public sealed partial class PeerCircuits
     /// <summary>
     /// Allows one type to be sent and received without a serializer of its own, from now on. Register it on every node.
     /// </summary>
-    /// <typeparam name="T">A concrete type. It does not have to be a record.</typeparam>
+    /// <typeparam name="T">A concrete type. It does not have to be a record. A union brings its cases.</typeparam>
     public void RegisterMessage<T>()
         where T : notnull
     {

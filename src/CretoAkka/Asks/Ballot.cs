@@ -45,7 +45,7 @@ internal sealed class Ballot<T>
         {
             return _options.Counts?.Invoke(typed) == false
                 ? new(reply, null, "its reply does not count")
-                : new(reply, _options.AgreeOn?.Invoke(typed), null);
+                : new(reply, _options.AgreeOn?.Invoke(typed) is { } key ? Unions.ContentOf(key) : null, null);
         }
         catch (Exception e) when (e is not OutOfMemoryException) // One member's reply must not end the call.
         {

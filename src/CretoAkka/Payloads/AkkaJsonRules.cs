@@ -72,6 +72,8 @@ internal sealed class AkkaJsonRules
 
     private bool CanCarryObject(Type type)
     {
+        if (AkkaJsonWriter.Loses(type))
+            return false;
         if (MemberTypes.IsOfRuntime(type) && !type.IsInterface && !MemberTypes.IsTuple(type))
             return MemberTypes.IsSimple(type);
         // The serializer sets every member of a oneof, so the last member replaces the one that was sent.

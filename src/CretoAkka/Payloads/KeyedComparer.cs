@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Globalization;
 using System.Numerics;
 using System.Reflection;
 using System.Runtime.CompilerServices;
@@ -36,9 +37,13 @@ internal sealed class KeyedComparer<T> : EqualityComparer<T>
         DateTime time => HashBits(time.Ticks),
         DateTimeOffset time => HashBits(time.UtcTicks),
         Half number => Hash((double)number),
+        BFloat16 number => Hash((double)number),
         float number => Hash(number),
         double number => Hash(number),
         decimal number => Hash(number),
+        Decimal32 number => HashDigits(number),
+        Decimal64 number => HashDigits(number),
+        Decimal128 number => HashDigits(number),
         BigInteger number => HashBytes(number.ToByteArray()),
         _ => HashBits(obj),
     };
@@ -54,6 +59,12 @@ internal sealed class KeyedComparer<T> : EqualityComparer<T>
             number = shorter;
         return HashBits(number == 0 ? 0 : number);
     }
+
+    // A conversion to double would give many numbers one hash. No such type has more than 34 digits.
+    private static int HashDigits<TNumber>(TNumber number)
+        where TNumber : INumberBase<TNumber> => TNumber.IsZero(number)
+            ? 0
+            : number.ToString("E33", CultureInfo.InvariantCulture).GetHashCode(StringComparison.Ordinal);
 
     private static int HashBits<TValue>(TValue value) =>
         HashBytes(MemoryMarshal.CreateReadOnlySpan(ref Unsafe.As<TValue, byte>(ref value), Unsafe.SizeOf<TValue>()));

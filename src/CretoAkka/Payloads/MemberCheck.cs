@@ -49,7 +49,8 @@ internal static class MemberCheck
             _ => null,
         };
 
-    private static Action<object>? Of(Type type, NullabilityInfo? declared)
+    /// <summary>Returns the check for the values of a declared type, or null if they need none.</summary>
+    public static Action<object>? Of(Type type, NullabilityInfo? declared)
     {
         type = Nullable.GetUnderlyingType(type) ?? type;
         if (type.IsPrimitive || MemberTypes.IsSimple(type))

@@ -75,6 +75,7 @@ internal static class MemberContract
             && AkkaState.Of(type.Type).All(state => type.Properties.Any(member => Sends(member, state.Info)))
             && WrittenAccessors.Of(type.Type) is []
             && !MessageHooks.NeedCheck(type.Type)
+            && JsonAttributes.FindUnknown(type.Type) is null
             && !(type.Type.IsValueType && type.Properties.Any(IsSetByConstructorOnly));
     }
 

@@ -18,6 +18,7 @@ internal static class MemberTypes
         typeof(bool), typeof(char), typeof(string), typeof(Guid), typeof(PeerId),
         typeof(byte), typeof(sbyte), typeof(short), typeof(ushort), typeof(int), typeof(uint), typeof(long),
         typeof(ulong), typeof(Int128), typeof(UInt128), typeof(Half), typeof(float), typeof(double), typeof(decimal),
+        typeof(BFloat16), typeof(Decimal32), typeof(Decimal64), typeof(Decimal128),
         typeof(DateTime), typeof(DateTimeOffset), typeof(DateOnly), typeof(TimeOnly), typeof(TimeSpan),
         typeof(byte[]), typeof(Memory<byte>), typeof(ReadOnlyMemory<byte>), typeof(BigInteger),
     ]).ToFrozenSet();
@@ -87,6 +88,9 @@ internal static class MemberTypes
         .FirstOrDefault(one => one.IsGenericType && one.GetGenericTypeDefinition() == typeof(IEnumerable<>))
         ?.GenericTypeArguments[0];
 
+    /// <summary>Returns the base classes and the interfaces of a type.</summary>
+    public static IEnumerable<Type> SupertypesOf(Type type) => BasesOf(type).Concat(type.GetInterfaces());
+
     /// <summary>Returns whether a type belongs to .NET.</summary>
     public static bool IsOfRuntime(Type type) =>
         type.Assembly.FullName!.StartsWith("System.", StringComparison.Ordinal);
@@ -136,6 +140,8 @@ internal static class MemberTypes
     /// <summary>Returns whether a value is a default <see cref="ImmutableArray{T}"/>, which throws when used.</summary>
     public static bool IsDefaultArray(object value) =>
         IsImmutableArray(value.GetType()) && value.Equals(RuntimeHelpers.GetUninitializedObject(value.GetType()));
+
+    private static IEnumerable<Type> BasesOf(Type type) => type.BaseType is { } next ? [next, .. BasesOf(next)] : [];
 
     private static bool IsSetElement(Type type, int levels) => IsKey(type)
         || (levels > 0 && ComparesAllFields(type) && StateFields.AllOf(type).All(

@@ -9,8 +9,8 @@ namespace CretoAkka.Payloads;
 /// The message types that are sent as JSON, indexed by name. JSON from a peer can create only these types. Immutable.
 /// </summary>
 /// <remarks>
-/// An assembly brings its records, its enums and its <see cref="DataClasses"/>. A class is inspected only when it is
-/// first looked up, because a program has many, and few of them are messages.
+/// An assembly brings its records, its enums, its unions and its <see cref="DataClasses"/>. A class is inspected
+/// only when it is first looked up, because a program has many, and few of them are messages.
 /// </remarks>
 internal sealed class MessageTable
 {
@@ -28,7 +28,7 @@ internal sealed class MessageTable
         ImmutableDictionary<string, Type> types, ImmutableDictionary<string, Type> classes, bool admitsClasses) =>
         (_types, _classes, _admitsClasses) = (types, classes, admitsClasses);
 
-    /// <summary>The records, the enums and the registered types in the table.</summary>
+    /// <summary>The records, the enums, the unions and the registered types in the table.</summary>
     public IEnumerable<Type> Types => _types.Values;
 
     /// <summary>
@@ -44,9 +44,11 @@ internal sealed class MessageTable
         _admitsClasses);
 
     /// <summary>
-    /// Returns a copy of this table with the given types added. If two types have the same name, the first is kept.
+    /// Returns a copy of this table with the given types added, and the cases of the unions among them. If two types
+    /// have the same name, the first is kept.
     /// </summary>
-    public MessageTable With(params IEnumerable<Type> types) => new(Add(_types, types), _classes, _admitsClasses);
+    public MessageTable With(params IEnumerable<Type> types) =>
+        new(Add(_types, types.SelectMany(type => CasesToRegister(type).Prepend(type))), _classes, _admitsClasses);
 
     /// <summary>Returns a copy in which no assembly, present or added later, brings its data classes.</summary>
     public MessageTable WithoutDataClasses() => new(_types, _classes, admitsClasses: false);
@@ -70,6 +72,10 @@ internal sealed class MessageTable
 
     /// <summary>Returns whether a type is in the table.</summary>
     public bool Contains(Type type) => Find(NameOf(type)) == type;
+
+    /// <summary>Returns whether a type is a union that a field may hold without a registration.</summary>
+    public bool ContainsCasesOf(Type type) =>
+        Unions.Contains(type) && MayLeaveNode(type) && CasesToRegister(type).All(Contains);
 
     /// <summary>
     /// Returns the name of a type on the wire: its full name without the assembly, so that nodes with different builds
@@ -106,12 +112,16 @@ internal sealed class MessageTable
         var concrete = TypesOf(assembly)
             .Where(type => type is { IsAbstract: false, ContainsGenericParameters: false } && MayLeaveNode(type))
             .ToList();
-        var records = concrete.FindAll(
-            type => type.IsEnum || (IsRecord(type) && !Singletons.HasPrivateConstructor(type)));
+        var records = concrete.FindAll(type =>
+            type.IsEnum || Unions.Contains(type) || (IsRecord(type) && !Singletons.HasPrivateConstructor(type)));
         var classes = concrete.Except(records)
             .Where(type => type.IsClass && !NameOf(type).Contains('<', StringComparison.Ordinal));
         return new(Add([], records), Add([], classes), admitsClasses: true);
     }
+
+    private static IEnumerable<Type> CasesToRegister(Type union) => Unions.TypesIn(union)
+        .Select(MemberTypes.InnermostOf)
+        .Where(type => IsSubtype(type) && !MemberTypes.IsOfFramework(type) && MayLeaveNode(type));
 
     private static ImmutableDictionary<string, Type> Add(ImmutableDictionary<string, Type> to, IEnumerable<Type> types)
     {

@@ -107,12 +107,10 @@ internal sealed class MessageTypes(MessageTable table, MessageTypes? previous = 
     }
 
     private Dictionary<string, Type> FindSupertypes() => table.SubtypesOf(typeof(object))
-        .SelectMany(type => BasesOf(type).Concat(type.GetInterfaces()))
+        .SelectMany(MemberTypes.SupertypesOf)
         .Where(MemberTypes.HasSubtypes)
         .DistinctBy(MessageTable.NameOf, StringComparer.Ordinal)
         .ToDictionary(MessageTable.NameOf, StringComparer.Ordinal);
-
-    private static IEnumerable<Type> BasesOf(Type type) => type.BaseType is { } next ? [next, .. BasesOf(next)] : [];
 
     private sealed record Parsed(int Levels, Func<Type> Construct)
     {
