@@ -48,13 +48,18 @@ public sealed class PackageFeed : IAsyncLifetime
             Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
             File.Copy(Path.Combine(WorkingCopy.Root, file), copy);
         }
-        // Link the other packages into the cache, so that tests need no server. On Windows, creating links needs a
+        // Link the other packages into the cache, so that tests need no server. The cache is a source too, because a
+        // restore may have taken a later version than the one that a package names. On Windows, creating links needs a
         // privilege, so the packages are downloaded there.
         if (!OperatingSystem.IsWindows())
         {
             await File.WriteAllTextAsync(
                 Path.Combine(_machine.FullName, "nuget.config"),
-                "<configuration><packageSources><clear /></packageSources></configuration>");
+                $"""
+                <configuration>
+                  <packageSources><clear /><add key="restored" value="{NewFolder(Command.Cache)}" /></packageSources>
+                </configuration>
+                """);
             foreach (var package in Others)
                 Directory.CreateSymbolicLink(
                     Path.Combine(NewFolder(Command.Cache), Path.GetFileName(package)), package);

@@ -113,14 +113,9 @@ internal sealed class TutorialReader(PackageFeed feed) : IAsyncDisposable
         }
     }
 
-    // The packages that the solution has restored stand in for nuget.org. The template's coverlet is not among them.
+    // The solution has not restored the template's coverlet, so this machine does not have it.
     private async Task WorkOfflineAsync(string name)
     {
-        await File.WriteAllTextAsync(Path.Combine(_folder, name, "nuget.config"), $"""
-            <configuration>
-              <packageSources><add key="restored" value="{feed.NewFolder(Command.Cache)}" /></packageSources>
-            </configuration>
-            """);
         var path = Path.Combine(_folder, name, $"{name}.csproj");
         var project = XDocument.Load(path);
         project.Descendants().Where(item => item.Attribute("Include")?.Value == "coverlet.collector").Remove();
