@@ -6,7 +6,6 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace CretoAkka.Repository.Tests;
 
 /// <summary>Limits the use of Akka's internals, which ties the packages to one version of Akka.</summary>
-[Trait("Category", "Long")]
 public sealed class AkkaInternalsTests
 {
     private const string Folder = "src/CretoAkka/AkkaInternals/";

@@ -6,7 +6,6 @@ using ArchUnitNET.xUnit;
 namespace CretoAkka.Repository.Tests;
 
 /// <summary>Checks the direction of dependencies between the folders of a project.</summary>
-[Trait("Category", "Long")]
 public sealed class FoldersTests
 {
     [Theory]

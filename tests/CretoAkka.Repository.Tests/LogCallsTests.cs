@@ -1,6 +1,5 @@
 namespace CretoAkka.Repository.Tests;
 
-[Trait("Category", "Long")]
 public sealed class LogCallsTests
 {
     private static IEnumerable<string> Sources => WorkingCopy.FilesIn("src", ".cs");

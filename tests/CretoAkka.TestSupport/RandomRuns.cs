@@ -5,17 +5,11 @@ namespace CretoAkka.TestSupport;
 /// <summary>Chooses the number of random cases that a property tries, and their seeds.</summary>
 internal static class RandomRuns
 {
-    private static readonly bool IsUnderStryker =
-        Environment.GetEnvironmentVariable("STRYKER_MUTANT_ID_CONTROL_VAR") is not null;
-
     /// <summary>
     /// Returns the given number of cases in the run for a release. Other runs get a fraction of it, but at least ten.
     /// </summary>
-    /// <remarks>
-    /// Stryker runs the tests again for each mutant, and most mutants fail in one of the first cases.
-    /// </remarks>
     public static int Of(int runs) =>
-        Math.Max(TestRun.IsLong ? LongSeeds.Count(runs) : runs / (IsUnderStryker ? 100 : 10), Math.Min(runs, 10));
+        Math.Max(TestRun.IsLong ? LongSeeds.Count(runs) : runs / 10, Math.Min(runs, 10));
 
     /// <summary>Makes a generator give the same cases in each default run. The long run draws new ones.</summary>
     /// <remarks>CsCheck's own argument <c>seed</c> fixes only the first case.</remarks>

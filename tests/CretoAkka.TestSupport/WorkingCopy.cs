@@ -7,7 +7,7 @@ internal static class WorkingCopy
     private const string Solution = "CretoAkka.sln";
 
     private static readonly string[] GeneratedFolders =
-        ["bin", "obj", "packages", "TestResults", "BenchmarkDotNet.Artifacts", "StrykerOutput", "node_modules"];
+        ["bin", "obj", "packages", "TestResults", "BenchmarkDotNet.Artifacts", "node_modules"];
 
     /// <summary>The full path of the folder that holds the solution.</summary>
     public static string Root { get; } = FindRoot();

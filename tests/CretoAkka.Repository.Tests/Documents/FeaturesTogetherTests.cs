@@ -1,7 +1,6 @@
 namespace CretoAkka.Repository.Tests.Documents;
 
 /// <summary>Runs the examples of one guide on a node that also uses the features of another.</summary>
-[Trait("Category", "Long")]
 [Trait("Rule", "peers")]
 public sealed class FeaturesTogetherTests
 {

@@ -28,8 +28,7 @@ internal sealed class ShellLine(string line, bool isOfTutorial = false)
             ["dotnet", "test", .. var rest] => Test(rest),
             ["dotnet", "build", ..] when WorkingCopy.Read(".ci/run").Contains(command, StringComparison.Ordinal) => [],
             ["dotnet", "format", "analyzers", var project, .. var rest] => Format(project, rest),
-            ["dotnet", "tool", "restore"] => [],
-            ["dotnet", "stryker", .. var rest] => Stryker(rest),
+            [".ci/mutate", .. var rest] => Mutate(rest),
             ["creto", .. var rest] => Tool(rest),
             ["curl", .. var rest] => Curl(rest),
             [var variable, .. var rest] when variable.Contains('=', StringComparison.Ordinal) =>
@@ -106,13 +105,10 @@ internal sealed class ShellLine(string line, bool isOfTutorial = false)
             yield return $"{word} is no word of dotnet format that is used here.";
     }
 
-    private static IEnumerable<string> Stryker(string[] words)
-    {
-        if (!WorkingCopy.Read(".config/dotnet-tools.json").Contains("\"dotnet-stryker\"", StringComparison.Ordinal))
-            yield return "the repository has no such tool.";
-        if (words is not ([] or ["--mutate", _]))
-            yield return $"{string.Join(' ', words)} is not used with Stryker here.";
-    }
+    private static IEnumerable<string> Mutate(string[] words) =>
+        from word in words
+        where word is not "main" && !WorkingCopy.Has(word)
+        select $"{word} is neither the main branch nor a path.";
 
     private static IEnumerable<string> Curl(string[] words)
     {
