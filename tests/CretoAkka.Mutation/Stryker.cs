@@ -42,8 +42,19 @@ internal sealed class Stryker(string folder)
               <ItemGroup><ProjectReference Include="../../src/{library}/{library}.csproj" /></ItemGroup>
             </Project>
             """);
+        // The test covers a mutant that does not exist. Without any coverage, Stryker would run it for every mutant.
         await File.WriteAllTextAsync(Path.Combine(project, "Save.cs"), $$"""
-            public class Save { [Fact] public void Run() => File.Copy("{{library}}.dll", @"{{assembly}}", true); }
+            public class Save
+            {
+                [Fact]
+                public void Run()
+                {
+                    File.Copy("{{library}}.dll", @"{{assembly}}", overwrite: true);
+                    var types = System.Reflection.Assembly.Load("{{library}}").GetTypes();
+                    var control = Array.Find(types, type => type.Name == "MutantControl");
+                    control?.GetMethod("IsActive")!.Invoke(null, [int.MaxValue]);
+                }
+            }
             """);
         await File.WriteAllTextAsync(Path.Combine(project, "stryker-config.json"), $$"""
             { "stryker-config": {
