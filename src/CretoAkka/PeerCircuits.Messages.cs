@@ -160,8 +160,8 @@ public sealed partial class PeerCircuits
     /// <summary>
     /// Declares the traits of all messages of type <typeparamref name="T"/>, from now on. Traits that are passed to
     /// <see cref="Send"/> come first, then those of the most derived class, and then those of the most derived
-    /// interface. A message that has only the traits of two unrelated interfaces is refused. A union counts as an
-    /// interface of its cases, whether you send the union or only its case.
+    /// interface. A message that has only the traits of two unrelated interfaces is refused. The traits of a union
+    /// come last, and apply whether you send the union or only its case.
     /// </summary>
     /// <typeparam name="T">A class, a struct, an interface or a union.</typeparam>
     /// <param name="traits">

@@ -40,7 +40,7 @@ internal static class Unions
     public static object? Convert(object message, Type target) =>
         target.IsInstanceOfType(message) ? message
         : ValueOf(message) is { } value ? Convert(value, target)
-        : Wrap(message, target, MaxLevels);
+        : Wrap(message, Nullable.GetUnderlyingType(target) ?? target, MaxLevels);
 
     private static object? ValueOf(object message) =>
         message is IUnion union && Contains(message.GetType()) ? union.Value : null;
@@ -65,6 +65,8 @@ internal static class Unions
 /// <summary>One case of a union.</summary>
 internal sealed class UnionCase(ConstructorInfo constructor)
 {
+    private const byte NotNull = 1;
+
     /// <summary>The union that has the case.</summary>
     public Type Union => constructor.DeclaringType!;
 
@@ -74,8 +76,18 @@ internal sealed class UnionCase(ConstructorInfo constructor)
     /// <summary>The type of the case, without <see cref="Nullable{T}"/>.</summary>
     public Type Type => field ??= Nullable.GetUnderlyingType(Declaration.ParameterType) ?? Declaration.ParameterType;
 
+    /// <summary>Whether the case has a <c>?</c>, or is a class in code without nullable annotations.</summary>
+    // NullabilityInfo would give a type parameter T the same answer as T?.
+    public bool MayBeNull => Declaration.ParameterType.IsValueType
+        ? Type != Declaration.ParameterType
+        : (Declaration.GetCustomAttribute<NullableAttribute>()?.NullableFlags[0] ?? ContextOf(constructor)) != NotNull;
+
     private ConstructorInvoker Invoker => field ??= ConstructorInvoker.Create(constructor);
 
     /// <summary>Returns the union that holds a value of this case.</summary>
     public object Create(object value) => Invoker.Invoke(value);
+
+    private static byte? ContextOf(MemberInfo? member) => member is null
+        ? null
+        : member.GetCustomAttribute<NullableContextAttribute>()?.Flag ?? ContextOf(member.DeclaringType);
 }

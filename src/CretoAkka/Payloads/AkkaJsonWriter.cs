@@ -16,7 +16,7 @@ internal static class AkkaJsonWriter
     public static bool Loses(Type type) => Unions.Contains(type) || type == typeof(BFloat16)
         || type == typeof(Decimal32) || type == typeof(Decimal64) || type == typeof(Decimal128);
 
-    /// <exception cref="NotSupportedException">The message would lose a value.</exception>
+    /// <exception cref="LostValueException">The message would lose a value.</exception>
     public static byte[] Write(NewtonSoftJsonSerializer akka, object message)
     {
         var serializer = JsonSerializer.CreateDefault(akka.Settings);
@@ -32,12 +32,14 @@ internal static class AkkaJsonWriter
         public override bool CanConvert(Type objectType) => Loses(objectType);
 
         public override void WriteJson(JsonWriter writer, object? value, JsonSerializer serializer) =>
-            throw new NotSupportedException(
-                $"Akka's JSON serializer would lose its {TypeNames.Of(value!.GetType())}. Send that value in a message"
-                + " that needs no trusted-peers, or use a record or a decimal in its place.");
+            throw new LostValueException(value!.GetType());
 
         public override object ReadJson(
             JsonReader reader, Type objectType, object? existingValue, JsonSerializer serializer) =>
             throw new NotSupportedException("The guard only writes.");
     }
 }
+
+/// <summary>Akka's JSON serializer would lose a value of a message.</summary>
+internal sealed class LostValueException(Type type)
+    : NotSupportedException($"Akka's JSON serializer would lose its {TypeNames.Of(type)}.");

@@ -20,9 +20,14 @@ internal sealed class UnionConverters(MessageJson json) : JsonConverterFactory
     private sealed class Of<T>(MessageJson json) : JsonConverter<T>
         where T : struct, IUnion
     {
-        // A case of a concrete class would lose the fields of a subclass, so the abstract cases come first.
+        // A case of a concrete class would lose the fields of a subclass. So the abstract cases come first, and among
+        // them the most derived.
         private readonly Case[] _cases =
-            [.. Unions.CasesOf(typeof(T)).OrderBy(one => !one.Type.IsAbstract).Select(one => new Case(one, json))];
+        [
+            .. from one in Unions.CasesOf(typeof(T))
+               orderby !one.Type.IsAbstract, MemberTypes.SupertypesOf(one.Type).Count() descending
+               select new Case(one, json),
+        ];
 
         private static string Name => TypeNames.Of(typeof(T));
 
@@ -76,18 +81,17 @@ internal sealed class UnionConverters(MessageJson json) : JsonConverterFactory
 
     private sealed class Case(UnionCase declared, MessageJson json)
     {
-        private readonly NullabilityInfo _nullability = new NullabilityInfoContext().Create(declared.Declaration);
-
         public Type Type => declared.Type;
 
         public string Name { get; } = MessageTable.NameOf(declared.Type);
 
-        public bool MayBeNull => _nullability.WriteState != NullabilityState.NotNull;
+        public bool MayBeNull { get; } = declared.MayBeNull;
 
         // Found on first use, because a case may contain its own union.
         private Obstacles Obstacles => field ??= MessageRules.ObstaclesOf(declared, json);
 
-        private Action<object> Check => field ??= MemberCheck.Of(Type, _nullability) ?? (static _ => { });
+        private Action<object> Check => field ??=
+            MemberCheck.Of(Type, new NullabilityInfoContext().Create(declared.Declaration)) ?? (static _ => { });
 
         public object? Read(ref Utf8JsonReader reader)
         {

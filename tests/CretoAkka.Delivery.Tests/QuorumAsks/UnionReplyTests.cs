@@ -27,6 +27,9 @@ public sealed class UnionReplyTests : QuorumGroup
     }
 
     [Fact]
+    public void A_case_counts_as_its_nullable_union() => Assert.Equal("abc", string.Concat(Ask<Reply?>(new()).Keys));
+
+    [Fact]
     public void A_union_counts_as_its_case() => Assert.Equal("acd", string.Concat(Ask<Granted>(new()).Keys));
 
     [Fact]

@@ -67,6 +67,32 @@ public sealed class UnionTests : CodecTest
         Assert.Null(Pass(new Maybe(null)).Content);
     }
 
+    [Fact]
+    public void A_type_parameter_makes_a_union_nullable_only_with_a_question_mark()
+    {
+        Assert.Contains("it has an empty", Refusal(new Generics(default, default)), StringComparison.Ordinal);
+        Assert.Null(Pass(new Generics(Written, default)).Optional.Value);
+    }
+
+    [Fact]
+    public void A_collection_stays_in_the_most_derived_case_that_it_fits() =>
+        Assert.IsAssignableFrom<ISet<int>>(Pass(new Numbers((ISet<int>)new HashSet<int> { 1 })).Value);
+
+    [Fact]
+    public void A_union_whose_cases_grow_without_end_arrives()
+    {
+        var codec = new PayloadCodec(Node, 1000, MessageTable.Empty.With(typeof(Nest<int>)));
+
+        Assert.Equal(new Nest<int>(1), codec.Read(Write(codec, new Nest<int>(1))));
+    }
+
+    [Fact]
+    public void A_trusting_node_still_gives_the_advice_that_works()
+    {
+        Assert.False(Trusting.TryWrite(new Result<int>(1), isPlain: false, out _, out var refusal));
+        Assert.Matches(@"call RegisterMessage<\S*Result<int>>.*trusted-peers does not help", refusal);
+    }
+
     [Theory]
     [InlineData("""{"$Entry":{"First":{"$Put":{"Key":"k","Version":1}}}}""")]
     [InlineData("""{"System.String":"text"}""")]
@@ -207,6 +233,12 @@ public sealed class UnionTests : CodecTest
 
     private union Result<T>(T, Error);
 
+    private union Optional<T>(T?, Error);
+
+    private union Nest<T>(T, Nest<T[]>, Nest<List<T>>);
+
+    private union Numbers(IEnumerable<int>, ISet<int>);
+
     private union Tree(int, Tree[]);
 
     private sealed record Put(string Key, int Version);
@@ -226,6 +258,8 @@ public sealed class UnionTests : CodecTest
     private sealed record Maybe(Mixed? Content);
 
     private sealed record Outcome(Result<int> Result);
+
+    private sealed record Generics(Result<Put> Required, Optional<Put> Optional);
 
     private sealed record Anything(object Content);
 

@@ -65,6 +65,15 @@ public sealed class InterfaceTraitsTests
     }
 
     [Fact]
+    public void The_interface_of_a_case_wins_over_its_union()
+    {
+        Declare<Command>();
+        Declare<IUrgent>();
+
+        Assert.All(FormsOf(new Delete(1)), form => Assert.Equal(nameof(IUrgent), LaneOf(form)));
+    }
+
+    [Fact]
     public void An_inner_union_wins_over_the_outer_one()
     {
         _table.Declare<Traffic>(traffic => new() { Lane = traffic.Value!.GetType().Name + " in Traffic" });
@@ -78,12 +87,14 @@ public sealed class InterfaceTraitsTests
     public void A_case_of_two_unions_has_the_traits_of_the_one_in_which_it_is_sent()
     {
         Declare<Command>();
+        Assert.Null(LaneOf((Change)new Put(1)));
         Declare<Change>();
 
         Assert.Equal(nameof(Command), LaneOf((Command)new Put(1)));
+        Assert.Equal(nameof(Command), LaneOf(new Traffic((Command)new Put(1))));
         Assert.Equal(nameof(Change), LaneOf((Change)new Put(1)));
         Assert.False(_table.TryGet(new Put(1), given: null, out _, out var flaw));
-        Assert.Matches(@"types \S*Change and \S*Command each have traits. Call DeclareTraits<\S*Put>", flaw);
+        Assert.Matches(@"unions \S*Change and \S*Command each have traits. Call DeclareTraits<\S*Put>", flaw);
     }
 
     private static object[] FormsOf(Command command) => [command.Value!, command, new Traffic(command)];
@@ -101,7 +112,7 @@ public sealed class InterfaceTraitsTests
 
     private sealed record Put(int Key);
 
-    private sealed record Delete(int Key);
+    private sealed record Delete(int Key) : IUrgent;
 
     private record Notice;
 
