@@ -34,6 +34,7 @@ internal sealed class Stryker(string folder)
     /// <summary>Returns the mutated assembly of a library, and the mutants of some of its files.</summary>
     public async Task<(string Assembly, List<Mutant> Mutants)> MutateAsync(string library, IEnumerable<string> files)
     {
+        await DisableAllButAsync(library, files);
         var project = Directory.CreateDirectory(Path.Combine(Sources, "tests", $"Save{library}")).FullName;
         var assembly = Path.Combine(project, $"{library}.mutated");
         await File.WriteAllTextAsync(Path.Combine(project, "Save.Tests.csproj"), $"""
@@ -56,14 +57,21 @@ internal sealed class Stryker(string folder)
                 }
             }
             """);
-        await File.WriteAllTextAsync(Path.Combine(project, "stryker-config.json"), $$"""
+        await File.WriteAllTextAsync(Path.Combine(project, "stryker-config.json"), """
             { "stryker-config": {
-              "configuration": "Release", "reporters": ["json"], "ignore-mutations": ["string"], "concurrency": 1,
-              "mutate": {{JsonSerializer.Serialize(files.Select(file => Path.Combine(Sources, file)))}} } }
+              "configuration": "Release", "reporters": ["json"], "ignore-mutations": ["string"], "concurrency": 1 } }
             """);
         await Tool.RunAsync(project, "dotnet", "--roll-forward", "Major", Program, "--skip-version-check", "-O", ".");
         var report = await File.ReadAllTextAsync(Path.Combine(project, "reports", "mutation-report.json"));
         return (assembly, [.. MutantsOf(library, JsonElement.Parse(report))]);
+    }
+
+    // With its option "mutate", Stryker would still put the switches into the other files, and slow all tests down.
+    private async Task DisableAllButAsync(string library, IEnumerable<string> files)
+    {
+        var all = Directory.GetFiles(Path.Combine(Sources, "src", library), "*.cs", SearchOption.AllDirectories);
+        foreach (var file in all.Except(files.Select(file => Path.Combine(Sources, file)), StringComparer.Ordinal))
+            await File.WriteAllTextAsync(file, $"// Stryker disable all\n{await File.ReadAllTextAsync(file)}");
     }
 
     private static async Task<string> FindPackageAsync()
