@@ -87,6 +87,23 @@ public sealed class OverdueCallTests : CallingNode
     }
 
     [Fact]
+    public void A_reset_starts_the_count_again()
+    {
+        Train();
+        BeginAll(4, Never);
+        Pass(0.2);
+
+        A.Circuits.Reset("b");
+        BeginAll(4, Never);
+        Pass(1.1);
+        Assert.Equal(CircuitState.Closed, State);
+
+        BeginAll(1, Never);
+        Pass(1.1);
+        Assert.Single(A.EventsOf<CircuitOpened>());
+    }
+
+    [Fact]
     public void Overdue_calls_that_succeed_close_the_circuit_at_once_and_count_as_successes()
     {
         Train();
