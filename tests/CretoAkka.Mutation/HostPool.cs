@@ -67,6 +67,7 @@ internal sealed class HostPool(Workspace workspace) : IDisposable
         if (_hosts.TryGetValue(project, out var host))
             return host;
         var process = Process.Start(StartInfo(project))!;
+        process.BeginErrorReadLine(); // Discards the stack of a mutant that crashes.
         var tests = await process.StandardOutput.ReadLineAsync()
             ?? throw new ToolException($"The tests of {project} do not start.");
         return _hosts[project] = (process, tests.Split('\t'));
@@ -85,6 +86,7 @@ internal sealed class HostPool(Workspace workspace) : IDisposable
             UseShellExecute = false,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
+            RedirectStandardError = true,
             // A mutant may allocate without end. The number is hexadecimal.
             Environment = { ["DOTNET_GCHeapHardLimit"] = "100000000" },
         };

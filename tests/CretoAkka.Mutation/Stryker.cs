@@ -59,7 +59,8 @@ internal sealed class Stryker(string folder)
             """);
         await File.WriteAllTextAsync(Path.Combine(project, "stryker-config.json"), """
             { "stryker-config": {
-              "configuration": "Release", "reporters": ["json"], "ignore-mutations": ["string"], "concurrency": 1 } }
+              "configuration": "Release", "reporters": ["json"], "concurrency": 1,
+              "ignore-mutations": ["string"] } }
             """);
         await Tool.RunAsync(project, "dotnet", "--roll-forward", "Major", Program, "--skip-version-check", "-O", ".");
         var report = await File.ReadAllTextAsync(Path.Combine(project, "reports", "mutation-report.json"));

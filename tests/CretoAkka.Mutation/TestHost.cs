@@ -25,7 +25,6 @@ internal sealed class TestHost : Xunit.LongLivedMarshalByRefObject, IMessageSink
     {
         var (requests, answers) = (Console.In, Console.Out);
         Console.SetOut(TextWriter.Null);
-        Console.SetError(TextWriter.Null);
         var switches = libraries.Where(name => File.Exists($"{name}.dll")).Select(name => new Switch(name)).ToList();
         var assembly = Assembly.Load(project);
         using var host = new TestHost();
