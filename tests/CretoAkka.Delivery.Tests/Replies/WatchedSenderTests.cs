@@ -101,6 +101,20 @@ public sealed class WatchedSenderTests : TwoNodes
     }
 
     [Fact]
+    public void A_watch_that_begins_after_its_actor_has_stopped_ends_without_a_warning()
+    {
+        var worker = Subscribe("client", "hello");
+        A.System.Stop(worker);
+        Pass(1);
+
+        B.Replica.Tell("watch the first");
+        Pass(1);
+
+        Assert.Equal([Ended], _seen);
+        Assert.Empty(A.Warnings.Concat(B.Warnings));
+    }
+
+    [Fact]
     public void The_sender_of_a_forwarded_message_can_be_watched()
     {
         Subscribe("peer", "hello");
