@@ -35,6 +35,8 @@ public sealed class PeersOfOneNodeTests : TwoNodes
     [InlineData(9, true)]
     [InlineData(100, true)]
     [InlineData(300, false)]
+    [Trait("Category", "Long")]
+    [Trait("Category", "CpuBound")]
     public void No_number_of_peers_makes_a_message_arrive_twice_when_acknowledgements_are_lost(int count, bool allFit)
     {
         Network.Start("b");

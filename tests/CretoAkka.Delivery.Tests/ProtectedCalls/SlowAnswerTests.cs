@@ -9,6 +9,8 @@ namespace CretoAkka.Delivery.Tests.ProtectedCalls;
 public sealed class SlowAnswerTests(ITestOutputHelper output) : CallingNode
 {
     [Fact]
+    [Trait("Category", "Long")]
+    [Trait("Category", "CpuBound")]
     public void A_call_that_was_cut_off_by_mistake_lengthens_the_timeout_until_an_hour_has_passed()
     {
         Start(Shortens, "a");

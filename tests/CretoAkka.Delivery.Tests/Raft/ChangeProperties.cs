@@ -2,13 +2,13 @@ namespace CretoAkka.Delivery.Tests.Raft;
 
 /// <summary>Compares a Raft with circuits to the same Raft with bare Tells, while its members change.</summary>
 [Trait("Category", "CpuBound")]
+[Trait("Category", "Long")]
 public sealed class ChangeProperties
 {
     [Fact]
     public void A_raft_changes_its_members_about_as_fast_as_with_bare_tells() => Check(firstSeed: 1, runs: 1);
 
     [Fact]
-    [Trait("Category", "Long")]
     public void A_raft_changes_its_members_as_fast_for_other_seeds() =>
         Check((int)(LongSeeds.First % 1_000_000_000), runs: 12);
 

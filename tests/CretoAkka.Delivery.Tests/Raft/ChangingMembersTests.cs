@@ -8,6 +8,8 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Delivery.Tests.Raft;
 
 /// <summary>Checks the section "Changing members" of docs/members.md, with the settings of its recipe.</summary>
+[Trait("Category", "Long")]
+[Trait("Category", "CpuBound")]
 public sealed class ChangingMembersTests : IDisposable
 {
     private const int Chunks = 200;
@@ -73,7 +75,6 @@ public sealed class ChangingMembersTests : IDisposable
     }
 
     [Theory]
-    [Trait("Category", "Long")]
     [InlineData("Tell", 49)]
     [InlineData("SendAsync", Chunks)]
     [InlineData("Ask", Chunks)]

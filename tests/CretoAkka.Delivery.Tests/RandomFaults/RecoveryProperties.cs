@@ -6,6 +6,7 @@ namespace CretoAkka.Delivery.Tests.RandomFaults;
 public sealed class RecoveryProperties
 {
     [Fact]
+    [Trait("Category", "Long")]
     public void Dead_members_stay_cut_off_and_every_return_is_announced() => Check(firstSeed: 1, runs: 2);
 
     [Fact]

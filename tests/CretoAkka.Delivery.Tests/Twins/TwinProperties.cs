@@ -27,6 +27,7 @@ public sealed class TwinProperties(ITestOutputHelper output)
     ];
 
     [Fact]
+    [Trait("Category", "Long")]
     public Task A_program_does_the_same_over_circuits_as_over_remote_references() => CheckAsync(Seeds[..1]);
 
     [Fact]

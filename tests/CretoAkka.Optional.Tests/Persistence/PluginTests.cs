@@ -189,6 +189,7 @@ public sealed class PluginTests : RestartTest
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_quarantine_outlives_the_process_in_SQLite()
     {
         var sql = $$"""

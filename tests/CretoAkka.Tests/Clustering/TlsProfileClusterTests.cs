@@ -16,6 +16,7 @@ public sealed class TlsProfileClusterTests
         """;
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_cluster_forms_in_the_untrusted_mode_of_the_profile_tls()
     {
         var config = CretoConfiguration.Reference.WithText(Hocon, "node.conf").ToConfig();

@@ -11,6 +11,7 @@ namespace CretoAkka.Tests.Elections;
 [Trait("Rule", "advice")]
 [Trait("Rule", "detours")]
 [Trait("Category", "CpuBound")]
+[Trait("Category", "Long")]
 public class ElectionTests
 {
     protected virtual int Runs => 3;

@@ -6,6 +6,7 @@ namespace CretoAkka.Tests.Elections;
 /// <remarks><see cref="LongFailoverTests"/> prints the table of docs/performance.md.</remarks>
 [Trait("Rule", "advice")]
 [Trait("Category", "CpuBound")]
+[Trait("Category", "Long")]
 public class FailoverTests(ITestOutputHelper output)
 {
     private static readonly RaftSetup Guide = new(Seed: 0);

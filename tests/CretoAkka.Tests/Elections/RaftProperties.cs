@@ -5,6 +5,7 @@ namespace CretoAkka.Tests.Elections;
 
 /// <summary>Compares the sample's Raft on circuits, set up as its README says, with plain Tells.</summary>
 [Trait("Category", "CpuBound")]
+[Trait("Category", "Long")]
 public sealed class RaftProperties(ITestOutputHelper output)
 {
     public static TheoryData<int> OtherSeeds => [.. Enumerable.Range(3, LongSeeds.Count(63))];
@@ -22,7 +23,6 @@ public sealed class RaftProperties(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(OtherSeeds))]
-    [Trait("Category", "Long")]
     public void The_sample_does_no_worse_for_other_seeds(int seed) =>
         The_sample_does_nowhere_clearly_worse_on_circuits_than_on_plain_tells(seed);
 

@@ -8,6 +8,7 @@ namespace CretoAkka.Tests.Proposers;
 /// <summary>A protocol with a rotating proposer, which follows the advice as the recipe says.</summary>
 [Trait("Rule", "advice")]
 [Trait("Category", "CpuBound")]
+[Trait("Category", "Long")]
 public sealed class RotatingProposerTests(ITestOutputHelper output)
 {
     [Theory]
@@ -150,7 +151,6 @@ public sealed class RotatingProposerTests(ITestOutputHelper output)
 
     /// <summary>Prints the table of the benchmarks' README.</summary>
     [Fact]
-    [Trait("Category", "Long")]
     public void Advice_gains_as_much_as_the_own_rule_for_a_dead_node_and_more_beside_a_cut_link()
     {
         var dead = Row("a node is dead", group => group.Network.Nodes["d"].Kill());

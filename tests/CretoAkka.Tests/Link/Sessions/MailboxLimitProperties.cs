@@ -14,12 +14,20 @@ public sealed class MailboxLimitProperties
     private static readonly string[] Mailboxes = ["default-mailbox", "mailbox.creto-fair"];
     private static readonly MessageClass[] Classes = [MessageClass.Critical, MessageClass.Normal, MessageClass.Bulk];
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 9)];
+    public static TheoryData<int> OtherSeeds => [.. Enumerable.Range(3, 7)];
 
     [Theory]
-    [MemberData(nameof(Seeds))]
+    [InlineData(1)]
+    [InlineData(2)]
     public void Below_its_limit_a_node_delivers_the_same_messages_at_the_same_times_as_one_without_a_limit(int seed) =>
         Assert.Equal(Run(seed, long.MaxValue / 4), Run(seed, Memory));
+
+    [Theory]
+    [MemberData(nameof(OtherSeeds))]
+    [Trait("Category", "Long")]
+    [Trait("Category", "CpuBound")]
+    public void The_same_holds_for_other_seeds(int seed) =>
+        Below_its_limit_a_node_delivers_the_same_messages_at_the_same_times_as_one_without_a_limit(seed);
 
     [Fact]
     public void Above_its_limit_it_does_not() => Assert.NotEqual(Run(1, long.MaxValue / 4), Run(1, Memory / 8));
