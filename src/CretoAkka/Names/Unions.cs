@@ -35,15 +35,21 @@ internal static class Unions
 
     /// <summary>
     /// Returns a message as a type, by taking it out of its union or by putting it into one. Returns null if neither
-    /// gives that type.
+    /// gives that type. A value never moves from one union into another.
     /// </summary>
     public static object? Convert(object message, Type target) =>
-        target.IsInstanceOfType(message) ? message
-        : ValueOf(message) is { } value ? Convert(value, target)
-        : Wrap(message, Nullable.GetUnderlyingType(target) ?? target, MaxLevels);
+        FormsOf(message).FirstOrDefault(target.IsInstanceOfType)
+        ?? Wrap(message, Nullable.GetUnderlyingType(target) ?? target, MaxLevels);
 
-    private static object? ValueOf(object message) =>
+    /// <summary>Returns the value of a union. Null for an empty union, and for any other object.</summary>
+    public static object? ValueOf(object message) =>
         message is IUnion union && Contains(message.GetType()) ? union.Value : null;
+
+    private static IEnumerable<object> FormsOf(object message)
+    {
+        for (var form = message; form is not null; form = ValueOf(form))
+            yield return form;
+    }
 
     private static object? Wrap(object value, Type union, int levels)
     {

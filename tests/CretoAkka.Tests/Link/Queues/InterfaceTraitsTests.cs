@@ -79,6 +79,8 @@ public sealed class InterfaceTraitsTests
         _table.Declare<Traffic>(traffic => new() { Lane = traffic.Value!.GetType().Name + " in Traffic" });
         Assert.All(FormsOf(new Put(1)), form => Assert.Equal("Command in Traffic", LaneOf(form)));
 
+        Assert.Equal("Change in Traffic", LaneOf((Change)new Put(1)));
+
         Declare<Command>();
         Assert.All(FormsOf(new Put(1)), form => Assert.Equal(nameof(Command), LaneOf(form)));
     }
@@ -88,6 +90,7 @@ public sealed class InterfaceTraitsTests
     {
         Declare<Command>();
         Assert.Null(LaneOf((Change)new Put(1)));
+        Assert.Null(LaneOf(new Traffic((Change)new Put(1))));
         Declare<Change>();
 
         Assert.Equal(nameof(Command), LaneOf((Command)new Put(1)));
@@ -108,7 +111,7 @@ public sealed class InterfaceTraitsTests
 
     private union Change(Put, Notice);
 
-    private union Traffic(string, Command);
+    private union Traffic(string, Command, Change);
 
     private sealed record Put(int Key);
 
