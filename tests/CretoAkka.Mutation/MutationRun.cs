@@ -74,17 +74,19 @@ internal sealed class MutationRun(Workspace workspace, List<Test> tests, TimeSpa
         }
     }
 
-    // An earlier mutant may have damaged the process, which shows if the test fails without any mutant too.
+    // A failure may be chance, or damage from an earlier mutant. So the test must fail twice with the mutant, and pass
+    // without it. If the process is damaged, each of those runs gets a new one.
     private static async Task<bool> KillsAsync(HostPool pool, Test test, Mutant mutant)
     {
         if (await PassesWithAsync(mutant))
             return false;
         if (await PassesWithAsync(null))
-            return true;
+            return !await PassesWithAsync(mutant);
         pool.Stop(test.Project);
-        var isKilled = !await PassesWithAsync(mutant);
+        if (await PassesWithAsync(mutant))
+            return false;
         pool.Stop(test.Project);
-        return isKilled;
+        return await PassesWithAsync(null);
 
         async Task<bool> PassesWithAsync(Mutant? one) =>
             await pool.RunAsync(test.Project, test.Name, one, LimitOf(test)) is not null;
