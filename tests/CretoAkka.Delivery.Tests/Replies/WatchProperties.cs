@@ -66,6 +66,21 @@ public sealed class WatchProperties : TwoNodes
         Pass(1);
 
         Assert.Equal(_watches.Order(), _told.Order());
+        Assert.Empty(A.Errors.Concat(B.Errors));
+    }
+
+    [Fact]
+    public void Many_watchers_of_one_sender_cost_the_peer_one_message()
+    {
+        Start();
+        A.Circuits.GetActor("b").Tell("hello", A.System.ActorOf(Props.Empty));
+        Pass(0.1);
+
+        for (var watcher = 0; watcher < Watchers; watcher++)
+            StartWatcher(watcher, [.. B.Received.Senders]).Tell((0, true));
+        Pass(1);
+
+        Assert.Equal(1, B.Circuits.GetMessages("a").Ledger.Delivered);
     }
 
     // More than a window and more than a queue, in both directions.

@@ -1,5 +1,7 @@
 using Akka.Actor;
 using Akka.Actor.Dsl;
+using Akka.Routing;
+using CretoAkka.AkkaInternals;
 using CretoAkka.Channels.Shutdown;
 using CretoAkka.Circuits;
 
@@ -56,6 +58,16 @@ public sealed class StopStageTests : IDisposable
         var done = AwaitMailbox(A.System.ActorOf(Props.Empty), followsWork);
 
         Assert.Single(done.Messages);
+    }
+
+    [Fact]
+    public void A_group_router_that_has_stopped_does_not_delay_the_stop()
+    {
+        var router = A.System.ActorOf(Props.Empty.WithRouter(new RoundRobinGroup("/user/replica")));
+        _network.Settle();
+        A.System.Stop(router);
+
+        Assert.Single(AwaitMailbox(router, followsWork: true).Messages);
     }
 
     [Fact]
@@ -173,6 +185,39 @@ public sealed class StopStageTests : IDisposable
         Assert.InRange(Flush(Seconds(10), isLast: true), Seconds(2), Seconds(2.1));
     }
 
+    [Fact]
+    public void The_time_that_the_actors_need_to_stop_is_not_held_against_a_peer()
+    {
+        Join(latency: 0.01);
+        A.Circuits.ForceClose("b");
+        _network.Freeze("b");
+        A.Circuits.Send("b", "first");
+        Flush(Seconds(1), isLast: false);
+        _network.Pass(Seconds(0.7));
+
+        Assert.InRange(Flush(Seconds(10), isLast: true), Seconds(2), Seconds(2.1));
+    }
+
+    [Fact]
+    public void A_node_that_goes_on_after_its_flush_is_as_idle_as_before()
+    {
+        Join(latency: 0.01);
+        var before = MessagesInFiveSeconds();
+        A.Circuits.Send("b", "last");
+
+        Flush(Seconds(5), isLast: false);
+
+        Assert.InRange(MessagesInFiveSeconds(), 0, before + 20);
+
+        long MessagesInFiveSeconds()
+        {
+            var actors = LiveActor.ChildrenOf(A.Circuits.Supervisor).Select(LiveActor.Of).ToList();
+            var taken = actors.Sum(actor => (long)actor!.ReadMailbox().Taken);
+            _network.Pass(Seconds(5));
+            return actors.Sum(actor => (long)actor!.ReadMailbox().Taken) - taken;
+        }
+    }
+
     private void Join(double latency)
     {
         _network.Start("b");
@@ -187,7 +232,7 @@ public sealed class StopStageTests : IDisposable
     {
         var (began, done) = (_network.Now, new RecordingRef(A.System));
         A.Circuits.Supervisor.Tell(new ShutdownFlush.Begin(timeout, isLast), done);
-        _network.PassUntil(() => done.Messages.Count > 0, timeout);
+        _network.PassUntil(() => done.Messages.Count > 0, timeout + Seconds(0.1));
         return _network.Now - began;
     }
 

@@ -35,11 +35,14 @@ public sealed class StopWarningTests
         Assert.Contains("dropped 1 ", Assert.Single(Drops(system)), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_logger_with_a_backlog_gets_the_warning_about_the_last_message_of_the_last_actor()
+    [Theory]
+    [InlineData("100ms")]
+    [InlineData("0s")]
+    public async Task A_logger_with_a_backlog_gets_the_warning_about_the_last_message_of_the_last_actor(string flush)
     {
         var (system, circuits) = Start($"""
             akka.loggers = ["{typeof(QuickLogger).AssemblyQualifiedName}", "{typeof(Logger).AssemblyQualifiedName}"]
+            creto.session.flush-timeout = {flush}
             """);
         using var ended = new ManualResetEventSlim();
         await StartActorAsync(system, () =>

@@ -107,8 +107,6 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
     /// <param name="log">Receives a warning if the shutdown phase is shorter than the timeout.</param>
     public static void Register(ExtendedActorSystem system, IActorRef supervisor, TimeSpan timeout, ILoggingAdapter log)
     {
-        if (timeout == TimeSpan.Zero)
-            return;
         ShutdownTasks.Get(system).Add(phase =>
         {
             if (timeout > phase.Timeout)
