@@ -40,11 +40,9 @@ internal sealed class UnionConverters(MessageJson json) : JsonConverterFactory
                 CheckMayBeEmpty();
                 return default;
             }
-            var found = Find(ref reader);
-            reader.Read();
-            // System.Text.Json refuses a converter that ends anywhere but at the end of its object.
-            var union = found.Read(ref reader) ?? throw new JsonException($"Its {Name} has a case without a value.");
-            reader.Read();
+            var union = Find(ref reader).Read(ref reader)
+                ?? throw new JsonException($"Its {Name} has a case without a value.");
+            reader.Read(); // System.Text.Json refuses a converter that ends anywhere but at the end of its object.
             return (T)union;
         }
 

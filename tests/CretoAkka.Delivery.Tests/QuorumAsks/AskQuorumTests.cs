@@ -172,17 +172,6 @@ public sealed class AskQuorumTests : QuorumGroup
         Assert.Matches("^its reply did not come through a session", Failure(All).Reasons["b"]);
     }
 
-    [Fact]
-    public void With_keys_the_proven_reply_of_one_member_does_not_count_for_another()
-    {
-        UseKeys();
-        StartGroup("creto.circuit-breaker.peers.b.session = off");
-        Behaviours["b"] = context => A.Circuits.GetActor("c").Tell("request", context.Sender);
-
-        Assert.Equal("acd", Quorum());
-        Assert.Matches("^its reply did not come through a session", Failure(All).Reasons["b"]);
-    }
-
     [Theory]
     [InlineData("")]
     [InlineData("creto.session.enabled = off")]

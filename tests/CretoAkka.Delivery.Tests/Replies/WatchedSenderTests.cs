@@ -115,6 +115,22 @@ public sealed class WatchedSenderTests : TwoNodes
     }
 
     [Fact]
+    public void The_next_process_of_a_watcher_learns_of_the_end_of_the_same_actor()
+    {
+        var worker = Subscribe("peer");
+        B.Kill();
+        Network.Start("b", replica: _ => Props.Create(() => new Hub(_seen, _senders)));
+        Network.Introduce();
+        Tell("watch", worker);
+        Pass(20);
+
+        A.System.Stop(worker);
+        Pass(1);
+
+        Assert.Equal([Ended], _seen);
+    }
+
+    [Fact]
     public void The_sender_of_a_forwarded_message_can_be_watched()
     {
         Subscribe("peer", "hello");

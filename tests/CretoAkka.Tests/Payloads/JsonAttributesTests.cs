@@ -70,7 +70,7 @@ public sealed class JsonAttributesTests : CodecTest
 
     private sealed record OnProperty([property: Future] int Term);
 
-    private sealed record OnEnum(Marked Kind);
+    private sealed record OnEnum(Marked Kind, Marked Other);
 
     [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Skip)]
     private sealed record OnlyKnown([property: JsonPropertyName("k"), JsonPropertyOrder(1)] Plain Kind)

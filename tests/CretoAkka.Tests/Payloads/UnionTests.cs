@@ -68,6 +68,27 @@ public sealed class UnionTests : CodecTest
     }
 
     [Fact]
+    public void A_value_type_allows_an_empty_union_only_with_a_question_mark()
+    {
+        Assert.Null(Pass(default(Reading)).Value);
+        Assert.Equal(7, Pass<Reading>(7).Value);
+        Assert.Contains("it has an empty", Refusal(default(Tree)), StringComparison.Ordinal);
+    }
+
+    // Such members make the compiler leave the annotation off the cases, and put it on the type.
+    [Fact]
+    public void A_union_with_members_of_its_own_may_not_be_empty_either() =>
+        Assert.Contains("it has an empty", Refusal(default(Described)), StringComparison.Ordinal);
+
+    [Fact]
+    public void A_union_of_plain_records_is_not_read_back() =>
+        Assert.False(new MessageJson(Table).Inspect(typeof(Entry)).NeedsReadBack);
+
+    [Fact]
+    public void A_value_is_not_put_into_a_union_that_contains_only_itself_and_other_types() =>
+        Assert.Null(Unions.Convert("text", typeof(Loop)));
+
+    [Fact]
     public void A_type_parameter_makes_a_union_nullable_only_with_a_question_mark()
     {
         Assert.Contains("it has an empty", Refusal(new Generics(default, default)), StringComparison.Ordinal);
@@ -75,8 +96,11 @@ public sealed class UnionTests : CodecTest
     }
 
     [Fact]
-    public void A_collection_stays_in_the_most_derived_case_that_it_fits() =>
+    public void A_collection_stays_in_the_most_derived_case_that_it_fits()
+    {
         Assert.IsAssignableFrom<ISet<int>>(Pass(new Numbers((ISet<int>)new HashSet<int> { 1 })).Value);
+        Assert.IsType<int[]>(Pass(new Numbers((int[])[1])).Value);
+    }
 
     [Fact]
     public void A_union_whose_cases_grow_without_end_arrives()
@@ -109,6 +133,13 @@ public sealed class UnionTests : CodecTest
         Assert.Null(Read<Command>(Named(json), out var refusal));
         Assert.NotNull(refusal);
         Assert.Null(Read<Entry>($$"""{"First":{{Named(json)}}}""", out _));
+    }
+
+    [Fact]
+    public void A_value_without_the_name_of_its_case_is_refused_with_that_reason()
+    {
+        Assert.Null(Read<Command>("[1]", out var refusal));
+        Assert.Contains("does not say which case", refusal, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -237,7 +268,20 @@ public sealed class UnionTests : CodecTest
 
     private union Nest<T>(T, Nest<T[]>, Nest<List<T>>);
 
-    private union Numbers(IEnumerable<int>, ISet<int>);
+    private union Numbers(IEnumerable<int>, ISet<int>, int[]);
+
+    private union Reading(int?, Error);
+
+    private union Loop(int, Loop);
+
+    private union Described(Put, Delete)
+    {
+        public static string Kind => "write";
+
+        public static string Join(string one, string other) => one + other;
+
+        public static string Quote(string text) => $"'{text}'";
+    }
 
     private union Tree(int, Tree[]);
 

@@ -21,6 +21,17 @@ public sealed class OverdueCallsTests
         Assert.Equal(counts, _calls.Add(1, TimeSpan.FromMilliseconds(start), threshold: 1, TimeSpan.Zero));
     }
 
+    [Theory]
+    [InlineData(1, 3, true)]
+    [InlineData(3, 1, true)]
+    [InlineData(3, 2.5, false)]
+    public void Calls_must_have_begun_far_enough_apart_in_either_order(double first, double second, bool opens)
+    {
+        _calls.Add(1, Seconds(first), threshold: 2, minSpan: Seconds(1));
+
+        Assert.Equal(opens, _calls.Add(1, Seconds(second), threshold: 2, minSpan: Seconds(1)));
+    }
+
     // The isolation budget may keep the circuit closed, and so in its generation.
     [Fact]
     public void Every_third_call_reaches_a_threshold_of_three() => Assert.Equal(
