@@ -144,6 +144,28 @@ public sealed class StopStageTests : IDisposable
     }
 
     [Fact]
+    public void The_stop_waits_for_one_large_message_while_its_parts_are_acknowledged()
+    {
+        Join(latency: 0.4);
+        A.Circuits.Send("b", new byte[6 * 1024 * 1024]);
+
+        Assert.InRange(Flush(Seconds(60), isLast: false), Seconds(2.5), Seconds(30));
+
+        Assert.Single(_network.Nodes["b"].Received.Messages.OfType<byte[]>());
+    }
+
+    [Fact]
+    public void A_peer_that_is_silent_gets_two_seconds_for_all_stages_together()
+    {
+        Join(latency: 0.01);
+        A.Circuits.ForceClose("b");
+        _network.Freeze("b");
+        A.Circuits.Send("b", "first");
+
+        Assert.InRange(Flush(Seconds(3), isLast: false), Seconds(2), Seconds(2.1));
+    }
+
+    [Fact]
     public void The_last_flush_does_not_wait_again_for_a_peer_that_has_stayed_silent()
     {
         Join(latency: 0.01);
@@ -198,13 +220,16 @@ public sealed class StopStageTests : IDisposable
         Assert.InRange(Flush(Seconds(10), isLast: true), Seconds(2), Seconds(2.1));
     }
 
-    [Fact]
-    public void A_node_that_goes_on_after_its_flush_is_as_idle_as_before()
+    [Theory]
+    [InlineData(0.01)]
+    [InlineData(0.5)] // The first flush then ends while the circuit still waits.
+    public void A_node_that_goes_on_after_its_flushes_is_as_idle_as_before(double latency)
     {
-        Join(latency: 0.01);
+        Join(latency);
         var before = MessagesInFiveSeconds();
         A.Circuits.Send("b", "last");
 
+        Flush(Seconds(0.4), isLast: false);
         Flush(Seconds(5), isLast: false);
 
         Assert.InRange(MessagesInFiveSeconds(), 0, before + 20);
