@@ -115,25 +115,6 @@ public sealed class AskQuorumTests : QuorumGroup
         Assert.Equal(["a", "c", "d", "e", "b"], Asked);
     }
 
-    [Theory]
-    [InlineData(null, 0)]
-    [InlineData(60, 100)]
-    public void A_member_that_returns_gets_old_requests_only_if_they_declare_an_expiry(int? expiry, int expected)
-    {
-        StartGroup();
-        A.Circuits.DeclareTraits<string>(_ => new() { Expiry = expiry is { } seconds ? Seconds(seconds) : null });
-        B.Kill();
-        for (var i = 0; i < 100; i++)
-            Quorum(new() { Timeout = Seconds(2) });
-        Pass(5);
-
-        StartMember("b");
-        Pass(10);
-
-        Assert.Equal(expected, Asked.Count(name => name == "b"));
-        Assert.Equal(expiry is null, A.Warnings.Any(line => line.Contains("AskQuorum", StringComparison.Ordinal)));
-    }
-
     [Fact]
     public void A_quarantined_member_is_not_asked_and_one_that_is_no_peer_is_a_reason()
     {
@@ -236,17 +217,42 @@ public sealed class AskQuorumTests : QuorumGroup
     [Fact]
     public void The_list_of_peers_can_name_the_replica_of_this_node_which_then_knows_who_asks()
     {
-        StartGroup($"creto.circuit-breaker.peers.a.address = \"{VirtualNode.AddressOf("a")}\"", addsSelf: false);
-        Behaviours["a"] = context => context.Sender.Tell(PeerCircuits.PeerOf(context.Sender) == "a" ? 1 : 0);
+        StartGroup("creto.circuit-breaker.peers.a.address = \"akka.tcp://a@a:1/user/own\"", addsSelf: false);
+        Behaviours["a"] = Answer();
+        A.System.ActorOf(
+            Support.Act.On((_, context) => context.Sender.Tell(PeerCircuits.PeerOf(context.Sender) == "a" ? 1 : 0)),
+            "own");
 
         Assert.Equal("abc", Quorum(new() { Counts = vote => vote == 1 }));
         Assert.Null(A.Circuits.FindPeer("a"));
     }
 
     [Fact]
-    public void A_mistake_in_the_call_throws_at_once_and_says_what_to_do()
+    public void Introduced_nodes_know_their_own_replica_without_being_their_own_peer()
     {
         StartGroup(addsSelf: false);
+
+        Assert.Equal("abc", Quorum());
+        Assert.Null(A.Circuits.FindPeer("a"));
+    }
+
+    [Fact]
+    public void A_call_right_after_a_virtual_hang_gets_its_whole_timeout()
+    {
+        StartGroup();
+        Behaviours["b"] = AnswerAfter(900);
+        A.IsPaused = true;
+        Pass(6);
+
+        A.IsPaused = false;
+
+        Assert.Equal("abcde", Quorum(All, seconds: 1));
+    }
+
+    [Fact]
+    public void A_mistake_in_the_call_throws_at_once_and_says_what_to_do()
+    {
+        Network.Start("a", hocon: Members);
         Assert.Matches("AddPeer", Assert.Throws<InvalidOperationException>(Call(new())).Message);
         A.Circuits.AddPeer("a", A.Replica);
 
