@@ -31,7 +31,7 @@ internal sealed class PendingPings<TPermit>
     }
 
     /// <summary>Returns whether a ping was sent and is not answered yet.</summary>
-    public bool Knows(long number) => _pings.ContainsKey(number);
+    public TimeSpan? SentAt(long number) => _pings.TryGetValue(number, out var ping) ? ping.SentAt : null;
 
     /// <summary>Removes an answered ping. Returns false if the ping is unknown or was already removed.</summary>
     public bool TryRemove(long number, [MaybeNullWhen(false)] out Ping<TPermit> ping)

@@ -44,7 +44,8 @@ public sealed record PeerReport(
     /// <summary>
     /// The number of messages for the peer that overflowed, ran out of retries, could not be delivered by the peer, or
     /// waited longer than <c>fallback.max-queue-time</c>. It includes those that could not be serialized, or were too
-    /// large or too new for the peer. A message that its traits have ended is not lost.
+    /// large or too new for the peer, and the requests of <c>AskQuorum</c> whose time ran out before the peer's process
+    /// started. A message that its traits have ended is not lost.
     /// </summary>
     public long LostMessages { get; init; }
 

@@ -35,7 +35,10 @@ internal sealed record Route(IActorRef? Origin, ulong To = 0)
     /// <summary>
     /// Whether the message is a request of <c>AskQuorum</c>. An open circuit queues it, and late replies are normal.
     /// </summary>
-    public bool IsOfQuorum { get; init; }
+    public bool IsOfQuorum => QuorumDeadline is not null;
+
+    /// <summary>When the time of that call runs out. Null for any other message.</summary>
+    public TimeSpan? QuorumDeadline { get; init; }
 
     /// <summary>The process of the <c>Sender</c> to which the message was told. 0 if it is for any process.</summary>
     public long Process { get; init; }
