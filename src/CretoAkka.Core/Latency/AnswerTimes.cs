@@ -9,8 +9,8 @@ internal sealed class AnswerTimes
     // A median of five ignores two outliers, and follows a change after three answers.
     private const int Samples = 5;
 
-    // Outstanding requests lengthen the forecast, which spreads the load. Without a limit, a burst would spill over
-    // even to very distant peers.
+    // A peer with more outstanding requests than at its latest answer gets a longer forecast, which spreads the load.
+    // Without a limit, a burst would spill over even to very distant peers.
     private const int MaxLoad = 8;
 
     // The slack rises 19 times as fast as it falls, so it settles where one answer in 20 is late. Without its upper
@@ -23,8 +23,9 @@ internal sealed class AnswerTimes
     private readonly TimeSpan[] _samples = new TimeSpan[Samples];
     private long _count;
     private int _outstanding;
+    private int _aheadOfAnswer;
     private TimeSpan _slack;
-    private TimeSpan _newestAnswered;
+    private TimeSpan? _newestAnswered;
     private TimeSpan _waitingSince;
     private TimeSpan _waited; // The longest wait without an answer, since the last answer.
 
@@ -34,48 +35,57 @@ internal sealed class AnswerTimes
     /// <summary>When the latest request was sent. Null before the first.</summary>
     public TimeSpan? AskedAt { get; private set; }
 
+    /// <summary>Whether the latest reply was of no use. Nothing is expected of such a peer.</summary>
+    public bool IsFailing { get; set; }
+
+    // A request that a later one has overtaken is probably lost, and says nothing about the next one.
+    private bool IsWaiting => _outstanding > 0 && !(AskedAt <= _newestAnswered);
+
     /// <summary>
     /// Returns the typical time, or how long requests have waited since the last answer if that is more.
     /// </summary>
     public TimeSpan Current(TimeSpan now) =>
-        Times.Max(Typical ?? TimeSpan.Zero, _outstanding > 0 ? Times.Max(_waited, now - _waitingSince) : _waited);
+        Times.Max(Typical ?? TimeSpan.Zero, IsWaiting ? Times.Max(_waited, now - _waitingSince) : _waited);
 
     /// <summary>Returns what to expect of a request that is sent now.</summary>
     public AnswerForecast Forecast(TimeSpan now)
     {
         var isStale = !(now - AskedAt < StaleAfter);
-        if (Typical is not { } typical)
+        if (IsFailing || Typical is not { } typical)
             return new(null, TimeSpan.Zero, isStale);
-        return new(Current(now) * Math.Min(1 + _outstanding, MaxLoad), typical + _slack, isStale);
+        var load = Math.Clamp((1.0 + _outstanding) / (1 + _aheadOfAnswer), 1, MaxLoad);
+        return new(Current(now) * load, typical + _slack, isStale);
     }
 
     /// <summary>Begins a request. <see cref="OnAnswered"/> or <see cref="OnUnanswered"/> must follow.</summary>
-    public void OnAsked(TimeSpan now)
+    public Asked OnAsked(TimeSpan now)
     {
-        if (_outstanding++ == 0)
+        if (!IsWaiting)
             _waitingSince = now;
         AskedAt = now;
+        return new(now, _outstanding++);
     }
 
-    public void OnAnswered(TimeSpan askedAt, TimeSpan now)
+    public void OnAnswered(Asked asked, TimeSpan now)
     {
         _outstanding--;
-        (_waitingSince, _waited) = (now, TimeSpan.Zero);
-        Record(askedAt, now);
+        (_waitingSince, _waited, _aheadOfAnswer) = (now, TimeSpan.Zero, asked.Ahead);
+        Record(asked.At, now);
     }
 
     /// <summary>Ends a request without an answer. Its wait is the minimum forecast until the next answer.</summary>
     public void OnUnanswered(TimeSpan now)
     {
+        if (IsWaiting)
+            _waited = Times.Max(_waited, now - _waitingSince);
         _outstanding--;
-        _waited = Times.Max(_waited, now - _waitingSince);
     }
 
     private void Record(TimeSpan askedAt, TimeSpan now)
     {
         if (askedAt - _newestAnswered >= StaleAfter)
             _count = 0;
-        _newestAnswered = Times.Max(_newestAnswered, askedAt);
+        _newestAnswered = Times.Max(_newestAnswered ?? askedAt, askedAt);
         var took = now - askedAt;
         _samples[_count++ % Samples] = took;
         Span<TimeSpan> sorted = stackalloc TimeSpan[(int)Math.Min(_count, Samples)];
@@ -86,6 +96,11 @@ internal sealed class AnswerTimes
         (Typical, _slack) = (median, Times.Max(MinSlack, Times.Min(slack, median * MaxSlackFactor)));
     }
 }
+
+/// <summary>A request that awaits its answer.</summary>
+/// <param name="At">When it was sent.</param>
+/// <param name="Ahead">How many other requests were outstanding then.</param>
+internal readonly record struct Asked(TimeSpan At, int Ahead);
 
 /// <summary>What to expect of a request to one peer. The default value expects nothing.</summary>
 /// <param name="Expected">The time by which the peer is ranked. Null if it is unknown.</param>

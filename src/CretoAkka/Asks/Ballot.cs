@@ -17,16 +17,17 @@ internal sealed class Ballot<T>
     private readonly Member[] _members;
     private readonly AskQuorumOptions<T> _options;
     private readonly Verdict[] _verdicts;
+    private readonly Responder[] _counted;
 
     public Ballot(Membership membership, Member[] members, Int128 needed, AskQuorumOptions<T> options)
     {
         (_membership, _members, _options) = (membership, members, options);
-        _verdicts = new Verdict[members.Length];
+        (_verdicts, _counted) = (new Verdict[members.Length], new Responder[members.Length]);
         Tally = new(Array.ConvertAll(members, static member => member.Weight), needed);
         for (var member = 0; member < members.Length; member++)
         {
             if (members[member].WhyNotAsked is { } reason)
-                Add(member, new(null, null, reason));
+                Exclude(member, reason);
         }
     }
 
@@ -53,13 +54,18 @@ internal sealed class Ballot<T>
         }
     }
 
-    /// <summary>Records the verdict on the first reply of a member.</summary>
-    public void Add(int member, Verdict verdict)
+    /// <summary>Records the verdict on the first reply of a member, and returns whether it counts.</summary>
+    public bool Add(int member, Verdict verdict, Responder responder)
     {
+        if (verdict.Objection is null && CountedAs(responder) is { } other)
+            verdict = new(null, null, $"it has the same address or actor as {other}, and one replica counts only once");
         try
         {
             if (verdict.Objection is null)
+            {
                 Tally.Count(member, verdict.Key);
+                _counted[member] = responder;
+            }
         }
         catch (Exception e) when (e is not OutOfMemoryException) // The key's Equals is the caller's code too.
         {
@@ -67,6 +73,17 @@ internal sealed class Ballot<T>
         }
         Tally.Exclude(member);
         _verdicts[member] = verdict;
+        return verdict.Objection is null;
+    }
+
+    /// <summary>Gives up the members that have not replied.</summary>
+    public void ExcludeOpen(string reason)
+    {
+        for (var member = 0; member < _members.Length; member++)
+        {
+            if (Tally.IsOpen(member))
+                Exclude(member, reason);
+        }
     }
 
     /// <summary>Returns the replies that make up the quorum.</summary>
@@ -98,6 +115,18 @@ internal sealed class Ballot<T>
 
     private static Verdict Thrown(object? reply, Exception e) =>
         new(reply, null, Printable.Line($"Counts or AgreeOn threw a {e.GetType().Name} for its reply: {e.Message}"));
+
+    private void Exclude(int member, string reason) => Add(member, new(null, null, reason), default);
+
+    private string? CountedAs(in Responder responder)
+    {
+        for (var member = 0; member < _members.Length; member++)
+        {
+            if (_counted[member].IsSameAs(responder))
+                return _members[member].Name.Value;
+        }
+        return null;
+    }
 
     private string ReasonOf(int member, HedgePlan plan)
     {

@@ -39,6 +39,47 @@ public sealed class AnswerTimesTests
     }
 
     [Fact]
+    public void A_lost_request_says_nothing_against_a_peer_that_has_answered_a_later_one()
+    {
+        Answer(10);
+        _times.OnAsked(_now);
+        _now += Ms(100);
+        Answer(10);
+
+        Assert.Equal(Ms(10), _times.Forecast(_now += Ms(500)).Expected);
+        _times.OnUnanswered(_now);
+        Assert.Equal(Ms(10), _times.Forecast(_now).Expected);
+    }
+
+    [Fact]
+    public void Requests_wait_from_the_first_one_after_the_latest_answer()
+    {
+        _times.OnAsked(_now);
+        Answer(10);
+        _times.OnAsked(_now += Ms(300));
+        _times.OnAsked(_now += Ms(50));
+
+        Assert.Equal(Ms(70), _times.Current(_now + Ms(20)));
+    }
+
+    [Theory]
+    [InlineData(0, 10)]
+    [InlineData(3, 10)]
+    [InlineData(7, 20)]
+    [InlineData(100, 80)]
+    public void Only_more_load_than_at_the_latest_answer_lengthens_the_forecast(int outstanding, int expected)
+    {
+        var burst = Enumerable.Range(0, 4).Select(_ => _times.OnAsked(_now)).ToList();
+        _now += Ms(10);
+        burst.ForEach(asked => _times.OnAnswered(asked, _now));
+
+        for (var i = 0; i < outstanding; i++)
+            _times.OnAsked(_now);
+
+        Assert.Equal(Ms(expected), _times.Forecast(_now).Expected);
+    }
+
+    [Fact]
     public void A_request_that_is_cancelled_early_says_nothing_against_the_peer()
     {
         Answer(10);
@@ -77,10 +118,5 @@ public sealed class AnswerTimesTests
 
     private static TimeSpan Ms(int milliseconds) => TimeSpan.FromMilliseconds(milliseconds);
 
-    private void Answer(int milliseconds)
-    {
-        var askedAt = _now;
-        _times.OnAsked(askedAt);
-        _times.OnAnswered(askedAt, _now += Ms(milliseconds));
-    }
+    private void Answer(int milliseconds) => _times.OnAnswered(_times.OnAsked(_now), _now += Ms(milliseconds));
 }

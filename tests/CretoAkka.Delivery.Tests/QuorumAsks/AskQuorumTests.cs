@@ -203,6 +203,23 @@ public sealed class AskQuorumTests : QuorumGroup
         Assert.Equal(source.Token, Assert.Throws<TaskCanceledException>(() => End(call)).CancellationToken);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_call_ends_with_its_virtual_node_and_a_later_call_fails_at_once(bool kills)
+    {
+        StartGroup();
+        Behaviours["b"] = Answer();
+        var call = Begin(All);
+        Pass(0.1);
+
+        (kills ? A.Kill : (Action)A.Dispose)();
+
+        var reasons = Assert.Throws<NoQuorumException>(() => End(call)).Reasons;
+        Assert.Equal(("this node has stopped", "its reply counts"), (reasons["b"], reasons["c"]));
+        Assert.Equal("this node has stopped", Failure().Reasons["c"]);
+    }
+
     [Fact]
     public void The_caller_does_not_continue_inside_an_actor()
     {

@@ -46,6 +46,49 @@ public sealed class HedgeTests : QuorumGroup
         Assert.Equal("abc", Quorum(Hedged));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_member_that_fails_or_refuses_at_once_loses_its_rank_and_wins_it_back(bool fails)
+    {
+        Behaviours["b"] = Answer(fails ? new Status.Failure(new IOException()) : 0);
+        Read(1);
+
+        Assert.Equal(Ms(6), TimesOfReads(200, every: 0.02).Max());
+        Assert.InRange(Asked.Count(name => name == "b"), 2, 6);
+
+        Behaviours.Clear();
+        Read(60);
+        Assert.Equal("abc", Quorum(Hedged));
+    }
+
+    [Fact]
+    public void One_lost_reply_does_not_demote_a_member_that_answers_again()
+    {
+        Behaviours["b"] = Answer();
+        Read(1);
+        Behaviours.Clear();
+        Read(60);
+
+        Assert.Equal(Ms(4), TimesOfReads(600, every: 0.02).Max());
+    }
+
+    [Theory]
+    [InlineData(0.1)]
+    [InlineData(0.45)]
+    [InlineData(0.9)]
+    [InlineData(1.5)]
+    public void Measuring_a_slow_member_delays_no_read_although_all_answers_take_most_of_a_second(double every)
+    {
+        Array.ForEach(["a", "b", "c"], name => Behaviours[name] = AnswerAfter(800));
+        Array.ForEach(["d", "e"], name => Behaviours[name] = AnswerAfter(2000));
+        TimesOfReads((int)(15 / every), every);
+        Asked.Clear();
+
+        Assert.Equal(Ms(804), TimesOfReads((int)(30 / every), every).Max());
+        Assert.Contains("d", Asked);
+    }
+
     [Fact]
     public void The_best_alternative_is_not_a_near_peer_whose_actor_answers_slowly()
     {
@@ -71,6 +114,20 @@ public sealed class HedgeTests : QuorumGroup
             _ = A.Circuits.GetActor(A.Circuits.SelectAlternatives("a", peers)[0]).Ask<int>("read");
 
         Assert.InRange(Asked.Count(name => name == "d"), 0, 6);
+    }
+
+    // Returns the times of the reads that have ended.
+    private List<TimeSpan> TimesOfReads(int count, double every)
+    {
+        var times = new List<TimeSpan>();
+        for (var i = 0; i < count; i++, Pass(every))
+        {
+            var began = Network.Now;
+            _ = Begin(Hedged).ContinueWith(
+                _ => times.Add(Network.Now - began), default, TaskContinuationOptions.ExecuteSynchronously,
+                TaskScheduler.Default);
+        }
+        return times;
     }
 
     private void Read(int times)

@@ -3,7 +3,7 @@ using CretoAkka.Quorums;
 
 namespace CretoAkka.Delivery.Tests.QuorumAsks;
 
-/// <summary>Which requests a member gets after it was away. The calls succeed without it, and time out after 2 s.</summary>
+/// <summary>Which requests a member gets after it was away. The calls succeed without it.</summary>
 [Trait("Rule", "isolation-budget")]
 public sealed class WriteTests : QuorumGroup
 {

@@ -62,7 +62,10 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     public IPeerTransport? OwnTransport { get => _ownTransport; set => _ownTransport = value; }
 
     /// <summary>The path of the target actor on the peer's node. Null if the peer is used only for calls.</summary>
-    public string? Target => OwnTransport?.Target ?? (Address is { } address ? TargetOf(address) : null);
+    public string? Target => OwnTransport?.Target ?? (Address is { } address ? Parse(address).Path : null);
+
+    /// <summary>The node in <see cref="Address"/>.</summary>
+    public Address? Node => Address is { } address ? Parse(address).Node : null;
 
     /// <summary>Whether messages can be sent to the peer. False if the peer is used only for calls.</summary>
     public bool TakesMessages => Address is not null || OwnTransport is not null;
@@ -244,14 +247,15 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// <summary>Returns <see cref="Credit"/>, and creates it if there is none.</summary>
     public SendCredit EnsureCredit() => LazyInitializer.EnsureInitialized(ref _credit, static () => new());
 
-    private string TargetOf(string address)
+    private ParsedTarget Parse(string address)
     {
-        if (_target is not { } known || !ReferenceEquals(known.Address, address))
-            _target = known = new(address, "/" + string.Join('/', ActorPath.Parse(address).Elements));
-        return known.Path;
+        if (_target is { } known && ReferenceEquals(known.Address, address))
+            return known;
+        var path = ActorPath.Parse(address);
+        return _target = new(address, path.Address, "/" + string.Join('/', path.Elements));
     }
 
-    private sealed record ParsedTarget(string Address, string Path);
+    private sealed record ParsedTarget(string Address, Address Node, string Path);
 }
 
 /// <summary>What a node has said about itself in a hello. Nothing of it is proven.</summary>

@@ -25,18 +25,24 @@ internal sealed class PeerAnswers
             return Of(request).Forecast(now);
     }
 
-    public void OnAsked(Type request, TimeSpan now)
+    public Asked OnAsked(Type request, TimeSpan now)
     {
         lock (_lock)
-            Of(request).OnAsked(now);
+            return Of(request).OnAsked(now);
     }
 
-    public void OnEnded(Type request, bool isAnswered, TimeSpan askedAt, TimeSpan now)
+    public void OnJudged(Type request, bool counts)
+    {
+        lock (_lock)
+            Of(request).IsFailing = !counts;
+    }
+
+    public void OnEnded(Type request, bool isAnswered, Asked asked, TimeSpan now)
     {
         lock (_lock)
         {
             if (isAnswered)
-                Of(request).OnAnswered(askedAt, now);
+                Of(request).OnAnswered(asked, now);
             else
                 Of(request).OnUnanswered(now);
         }

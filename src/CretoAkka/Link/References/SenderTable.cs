@@ -1,5 +1,6 @@
 using Akka.Actor;
 using CretoAkka.AkkaInternals;
+using CretoAkka.Core.Latency;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
 
@@ -165,16 +166,12 @@ internal sealed class SenderTable : IReplyTargets
             peer.Actor.Tell(new SenderEnded(sender), ActorRefs.NoSender);
     }
 
-    private void BeginRequest(Entry ask, Type type)
-    {
-        ask.Request = (type, _clock.Now);
-        _peer.Answers.OnAsked(type, ask.Request.Value.At);
-    }
+    private void BeginRequest(Entry ask, Type type) => ask.Request = (type, _peer.Answers.OnAsked(type, _clock.Now));
 
     private void EndRequest(Entry ask, bool isAnswered)
     {
-        if (ask.Request is var (type, askedAt))
-            _peer.Answers.OnEnded(type, isAnswered, askedAt, _clock.Now);
+        if (ask.Request is var (type, asked))
+            _peer.Answers.OnEnded(type, isAnswered, asked, _clock.Now);
         ask.Request = null;
     }
 
@@ -223,7 +220,7 @@ internal sealed class SenderTable : IReplyTargets
         public LinkedListNode<Entry>? Unwatched { get; set; }
 
         // The request of an Ask, until its reply comes.
-        public (Type Type, TimeSpan At)? Request { get; set; }
+        public (Type Type, Asked Asked)? Request { get; set; }
 
         // The process of the peer that watches the sender.
         public long? WatchedBy { get; set; }

@@ -1,4 +1,5 @@
 using CretoAkka.Authentication;
+using CretoAkka.Circuits;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Streams;
 using CretoAkka.Gates;
@@ -41,6 +42,7 @@ internal sealed record NodeContext(
     MessageLog MessageLog)
 {
     private volatile bool _hasStarted;
+    private long _ownDelivery = long.MaxValue; // Far from the numbers of the deliveries that await a confirmation.
 
     /// <summary>
     /// Whether the node knows its members, its peers and their quarantines. Until then it hears no other node.
@@ -92,6 +94,12 @@ internal sealed record NodeContext(
 
     /// <summary>The sessions that other nodes have opened.</summary>
     public SessionTable InboundSessions { get; } = new(Settings.MaxPeers);
+
+    /// <summary>Gives a request of <c>AskQuorum</c> the form in which the other members' replicas get it.</summary>
+    public object ForOwnReplica(object request) =>
+        Settings is { Session.AcknowledgeProcessed: true, Default.Session: true }
+            ? new CircuitProtocol.Delivery(Name, request, Interlocked.Decrement(ref _ownDelivery))
+            : request;
 
     /// <summary>Handles the confirmation of a delivery, also if its sender is no peer at the moment.</summary>
     public void Confirm(PeerId sender, long delivery, TimeSpan now)
