@@ -37,7 +37,7 @@ internal sealed record Route(IActorRef? Origin, ulong To = 0)
     /// </summary>
     public bool IsOfQuorum => QuorumDeadline is not null;
 
-    /// <summary>When the time of that call runs out. Null for any other message.</summary>
+    /// <summary>A process that starts after this time does not get that request. Null for other messages.</summary>
     public TimeSpan? QuorumDeadline { get; init; }
 
     /// <summary>The process of the <c>Sender</c> to which the message was told. 0 if it is for any process.</summary>

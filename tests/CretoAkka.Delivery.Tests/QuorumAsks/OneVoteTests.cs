@@ -1,3 +1,4 @@
+using System.Reflection;
 using Akka.Actor;
 using CretoAkka.Delivery.Tests.Support;
 using CretoAkka.Quorums;
@@ -68,6 +69,24 @@ public sealed class OneVoteTests : QuorumGroup
         Behaviours["a"] = context => context.Sender.Tell(Asked.Count(name => name == "a") - 1);
 
         Assert.Equal("bc", Quorum(new() { Counts = vote => vote == 1, Needed = _ => 2 }));
+    }
+
+    [Fact]
+    public void With_keys_a_liar_that_claims_the_process_of_a_member_does_not_take_its_vote()
+    {
+        const BindingFlags Private = BindingFlags.Instance | BindingFlags.NonPublic;
+        UseKeys();
+        Array.ForEach(["a", "b", "c"], name => StartMember(name));
+        var (liar, honest) = (NodeOf("b"), NodeOf("c"));
+        var incarnation = liar.GetType().GetField("<Incarnation>k__BackingField", Private)!;
+        incarnation.SetValue(liar, incarnation.GetValue(honest));
+        Behaviours["b"] = Answer(0);
+        Pass(1);
+
+        Assert.Equal("ac", Quorum(new() { AgreeOn = vote => vote, Needed = _ => 2 }));
+
+        object NodeOf(string name) =>
+            typeof(PeerCircuits).GetField("_node", Private)!.GetValue(Network.Nodes[name].Circuits)!;
     }
 
     private void StartTwo(string hocon, Action addThird)

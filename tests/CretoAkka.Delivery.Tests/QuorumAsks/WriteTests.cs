@@ -134,10 +134,11 @@ public sealed class WriteTests : QuorumGroup
     [Theory]
     [InlineData(60, 100)]
     [InlineData(3, 0)]
-    public void A_request_that_declares_an_expiry_waits_that_long_for_any_process(int expiry, int expected)
+    [InlineData(null, 100)]
+    public void A_request_that_declares_an_expiry_waits_that_long_for_any_process(int? expiry, int expected)
     {
         StartGroup();
-        A.Circuits.DeclareTraits<string>(_ => new() { Expiry = Seconds(expiry) });
+        A.Circuits.DeclareTraits<string>(_ => new() { Expiry = expiry is { } s ? Seconds(s) : TimeSpan.MaxValue });
         B.Kill();
         Write(100);
         Pass(5);
