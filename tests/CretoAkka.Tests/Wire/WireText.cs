@@ -14,7 +14,7 @@ internal static class WireText
         Hello m => $"hello {m.From} {m.Nonce} {m.Incarnation} ping={m.Ping} versions={m.LowestVersion}"
             + $"-{m.HighestVersion} unnamed={m.IsUnnamed} to={m.To} {m.KeepAlive} {Of(m.Cluster)} {Of(m.Proof)}",
         Welcome m => $"welcome {m.From} {m.Nonce} {m.Incarnation} ping={m.Ping} version={m.Version}"
-            + $" max={m.MaxBytes} up={m.Uptime} {Of(m.Proof)}",
+            + $" max={m.MaxBytes} {Of(m.Proof)}{(m.Uptime is null ? "" : $" up={m.Uptime}")}",
         Frame m => $"frame {m.From} {m.Nonce} {m.To} marker={m.Marker} {m.Target} bulk={m.IsBulk}"
             + $" followed={m.IsFollowed} {m.Position} [{All(m.Payloads)}] {Of(m.Ack)}",
         Acknowledged { Acknowledgement: var a } m => $"ack {m.From} {a.Nonce} {a.Incarnation} marker={a.Marker}"
