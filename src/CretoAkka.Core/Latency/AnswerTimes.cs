@@ -9,7 +9,7 @@ internal sealed class AnswerTimes
     // A median of five ignores two outliers, and follows a change after three answers.
     private const int Samples = 5;
 
-    // A peer with more outstanding requests than at its latest answer gets a longer forecast, which spreads the load.
+    // A peer with more outstanding requests than at its typical answer gets a longer forecast, which spreads the load.
     // Without a limit, a burst would spill over even to very distant peers.
     private const int MaxLoad = 8;
 
@@ -20,10 +20,10 @@ internal sealed class AnswerTimes
     private const int MaxSlackFactor = 4;
     private static readonly TimeSpan MinSlack = TimeSpan.FromMilliseconds(2);
 
-    private readonly TimeSpan[] _samples = new TimeSpan[Samples];
+    private readonly (TimeSpan Took, int Ahead)[] _samples = new (TimeSpan, int)[Samples];
     private long _count;
     private int _outstanding;
-    private int _aheadOfAnswer;
+    private int _typicalAhead;
     private TimeSpan _slack;
     private TimeSpan? _newestAnswered;
     private TimeSpan _waitingSince;
@@ -53,7 +53,7 @@ internal sealed class AnswerTimes
         var isStale = !(now - AskedAt < StaleAfter);
         if (IsFailing || Typical is not { } typical)
             return new(null, TimeSpan.Zero, isStale);
-        var load = Math.Clamp((1.0 + _outstanding) / (1 + _aheadOfAnswer), 1, MaxLoad);
+        var load = Math.Clamp((1.0 + _outstanding) / (1 + _typicalAhead), 1, MaxLoad);
         return new(Current(now) * load, typical + _slack, isStale);
     }
 
@@ -69,8 +69,8 @@ internal sealed class AnswerTimes
     public void OnAnswered(Asked asked, TimeSpan now)
     {
         _outstanding--;
-        (_waitingSince, _waited, _aheadOfAnswer) = (now, TimeSpan.Zero, asked.Ahead);
-        Record(asked.At, now);
+        (_waitingSince, _waited) = (now, TimeSpan.Zero);
+        Record(asked, now);
     }
 
     /// <summary>Ends a request without an answer. Its wait is the minimum forecast until the next answer.</summary>
@@ -81,17 +81,17 @@ internal sealed class AnswerTimes
         _outstanding--;
     }
 
-    private void Record(TimeSpan askedAt, TimeSpan now)
+    private void Record(Asked asked, TimeSpan now)
     {
-        if (askedAt - _newestAnswered >= StaleAfter)
+        if (asked.At - _newestAnswered >= StaleAfter)
             _count = 0;
-        _newestAnswered = Times.Max(_newestAnswered ?? askedAt, askedAt);
-        var took = now - askedAt;
-        _samples[_count++ % Samples] = took;
-        Span<TimeSpan> sorted = stackalloc TimeSpan[(int)Math.Min(_count, Samples)];
+        _newestAnswered = Times.Max(_newestAnswered ?? asked.At, asked.At);
+        var took = now - asked.At;
+        _samples[_count++ % Samples] = (took, asked.Ahead);
+        Span<(TimeSpan, int)> sorted = stackalloc (TimeSpan, int)[(int)Math.Min(_count, Samples)];
         _samples.AsSpan(0, sorted.Length).CopyTo(sorted);
         sorted.Sort();
-        var median = sorted[sorted.Length / 2];
+        (var median, _typicalAhead) = sorted[sorted.Length / 2];
         var slack = Typical is null ? median / 4 : _slack * (took > Typical + _slack ? SlackRise : SlackFall);
         (Typical, _slack) = (median, Times.Max(MinSlack, Times.Min(slack, median * MaxSlackFactor)));
     }

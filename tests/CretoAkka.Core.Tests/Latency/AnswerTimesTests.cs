@@ -45,6 +45,7 @@ public sealed class AnswerTimesTests
         _times.OnAsked(_now);
         _now += Ms(100);
         Answer(10);
+        Answer(10);
 
         Assert.Equal(Ms(10), _times.Forecast(_now += Ms(500)).Expected);
         _times.OnUnanswered(_now);
@@ -67,9 +68,9 @@ public sealed class AnswerTimesTests
     [InlineData(3, 10)]
     [InlineData(7, 20)]
     [InlineData(100, 80)]
-    public void Only_more_load_than_at_the_latest_answer_lengthens_the_forecast(int outstanding, int expected)
+    public void Only_more_load_than_at_the_typical_answer_lengthens_the_forecast(int outstanding, int expected)
     {
-        var burst = Enumerable.Range(0, 4).Select(_ => _times.OnAsked(_now)).ToList();
+        var burst = Enumerable.Range(0, 6).Select(_ => _times.OnAsked(_now)).ToList();
         _now += Ms(10);
         burst.ForEach(asked => _times.OnAnswered(asked, _now));
 
@@ -77,6 +78,19 @@ public sealed class AnswerTimesTests
             _times.OnAsked(_now);
 
         Assert.Equal(Ms(expected), _times.Forecast(_now).Expected);
+    }
+
+    [Fact]
+    public void One_answer_from_behind_a_queue_does_not_make_that_queue_look_free()
+    {
+        Array.ForEach([10, 10, 10], Answer);
+        var (first, second) = (_times.OnAsked(_now), _times.OnAsked(_now));
+        _times.OnAnswered(first, _now += Ms(10));
+        _times.OnAnswered(second, _now += Ms(10));
+
+        _times.OnAsked(_now);
+
+        Assert.Equal(Ms(20), _times.Forecast(_now).Expected);
     }
 
     [Fact]
