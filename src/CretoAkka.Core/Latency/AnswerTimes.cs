@@ -9,9 +9,13 @@ internal sealed class AnswerTimes
     // A median of five ignores two outliers, and follows a change after three answers.
     private const int Samples = 5;
 
-    // A peer with more outstanding requests than at its typical answer gets a longer forecast, which spreads the load.
-    // Without a limit, a burst would spill over even to very distant peers.
+    // Waiting requests lengthen the forecast, which spreads the load. Without a limit, a burst would spill over even to
+    // very distant peers.
     private const int MaxLoad = 8;
+
+    // A peer may also work on its requests side by side. So a longer delay is expected only of a peer whose answers
+    // take more than twice as long as when it is idle.
+    private static readonly TimeSpan MaxPresumedDelay = TimeSpan.FromMilliseconds(100);
 
     // The slack rises 19 times as fast as it falls, so it settles where one answer in 20 is late. Without its upper
     // limit, frequent stalls would themselves become the time to wait.
@@ -20,12 +24,13 @@ internal sealed class AnswerTimes
     private const int MaxSlackFactor = 4;
     private static readonly TimeSpan MinSlack = TimeSpan.FromMilliseconds(2);
 
-    private readonly (TimeSpan Took, int Ahead)[] _samples = new (TimeSpan, int)[Samples];
+    private readonly TimeSpan[] _samples = new TimeSpan[Samples];
     private long _count;
     private int _outstanding;
-    private int _typicalAhead;
+    private long _asked;
+    private TimeSpan _whenIdle;
     private TimeSpan _slack;
-    private TimeSpan? _newestAnswered;
+    private Asked _newestAnswered;
     private TimeSpan _waitingSince;
     private TimeSpan _waited; // The longest wait without an answer, since the last answer.
 
@@ -39,13 +44,13 @@ internal sealed class AnswerTimes
     public bool IsFailing { get; set; }
 
     // A request that a later one has overtaken is probably lost, and says nothing about the next one.
-    private bool IsWaiting => _outstanding > 0 && !(AskedAt <= _newestAnswered);
+    private long Waiting => Math.Min(_outstanding, _asked - _newestAnswered.Number);
 
     /// <summary>
     /// Returns the typical time, or how long requests have waited since the last answer if that is more.
     /// </summary>
     public TimeSpan Current(TimeSpan now) =>
-        Times.Max(Typical ?? TimeSpan.Zero, IsWaiting ? Times.Max(_waited, now - _waitingSince) : _waited);
+        Times.Max(Typical ?? TimeSpan.Zero, Waiting > 0 ? Times.Max(_waited, now - _waitingSince) : _waited);
 
     /// <summary>Returns what to expect of a request that is sent now.</summary>
     public AnswerForecast Forecast(TimeSpan now)
@@ -53,17 +58,21 @@ internal sealed class AnswerTimes
         var isStale = !(now - AskedAt < StaleAfter);
         if (IsFailing || Typical is not { } typical)
             return new(null, TimeSpan.Zero, isStale);
-        var load = Math.Clamp((1.0 + _outstanding) / (1 + _typicalAhead), 1, MaxLoad);
-        return new(Current(now) * load, typical + _slack, isStale);
+        var current = Current(now);
+        var loaded = current * Math.Min(1 + Waiting, MaxLoad);
+        var expected = current > 2 * _whenIdle ? loaded : Times.Min(loaded, current + MaxPresumedDelay);
+        return new(expected, typical + _slack, isStale);
     }
 
     /// <summary>Begins a request. <see cref="OnAnswered"/> or <see cref="OnUnanswered"/> must follow.</summary>
     public Asked OnAsked(TimeSpan now)
     {
-        if (!IsWaiting)
+        var isIdle = Waiting == 0;
+        if (isIdle)
             _waitingSince = now;
         AskedAt = now;
-        return new(now, _outstanding++);
+        _outstanding++;
+        return new(now, ++_asked, isIdle);
     }
 
     public void OnAnswered(Asked asked, TimeSpan now)
@@ -76,22 +85,25 @@ internal sealed class AnswerTimes
     /// <summary>Ends a request without an answer. Its wait is the minimum forecast until the next answer.</summary>
     public void OnUnanswered(TimeSpan now)
     {
-        if (IsWaiting)
+        if (Waiting > 0)
             _waited = Times.Max(_waited, now - _waitingSince);
         _outstanding--;
     }
 
     private void Record(Asked asked, TimeSpan now)
     {
-        if (asked.At - _newestAnswered >= StaleAfter)
+        if (asked.At - _newestAnswered.At >= StaleAfter)
             _count = 0;
-        _newestAnswered = Times.Max(_newestAnswered ?? asked.At, asked.At);
+        if (asked.Number > _newestAnswered.Number)
+            _newestAnswered = asked;
         var took = now - asked.At;
-        _samples[_count++ % Samples] = (took, asked.Ahead);
-        Span<(TimeSpan, int)> sorted = stackalloc (TimeSpan, int)[(int)Math.Min(_count, Samples)];
+        if (asked.WasIdle)
+            _whenIdle = took;
+        _samples[_count++ % Samples] = took;
+        Span<TimeSpan> sorted = stackalloc TimeSpan[(int)Math.Min(_count, Samples)];
         _samples.AsSpan(0, sorted.Length).CopyTo(sorted);
         sorted.Sort();
-        (var median, _typicalAhead) = sorted[sorted.Length / 2];
+        var median = sorted[sorted.Length / 2];
         var slack = Typical is null ? median / 4 : _slack * (took > Typical + _slack ? SlackRise : SlackFall);
         (Typical, _slack) = (median, Times.Max(MinSlack, Times.Min(slack, median * MaxSlackFactor)));
     }
@@ -99,8 +111,9 @@ internal sealed class AnswerTimes
 
 /// <summary>A request that awaits its answer.</summary>
 /// <param name="At">When it was sent.</param>
-/// <param name="Ahead">How many other requests were outstanding then.</param>
-internal readonly record struct Asked(TimeSpan At, int Ahead);
+/// <param name="Number">Its number among the requests of its kind, from 1.</param>
+/// <param name="WasIdle">Whether no other request was waiting then.</param>
+internal readonly record struct Asked(TimeSpan At, long Number, bool WasIdle);
 
 /// <summary>What to expect of a request to one peer. The default value expects nothing.</summary>
 /// <param name="Expected">The time by which the peer is ranked. Null if it is unknown.</param>

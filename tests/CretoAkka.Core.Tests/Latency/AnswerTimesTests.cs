@@ -45,7 +45,6 @@ public sealed class AnswerTimesTests
         _times.OnAsked(_now);
         _now += Ms(100);
         Answer(10);
-        Answer(10);
 
         Assert.Equal(Ms(10), _times.Forecast(_now += Ms(500)).Expected);
         _times.OnUnanswered(_now);
@@ -64,33 +63,34 @@ public sealed class AnswerTimesTests
     }
 
     [Theory]
-    [InlineData(0, 10)]
-    [InlineData(3, 10)]
-    [InlineData(7, 20)]
-    [InlineData(100, 80)]
-    public void Only_more_load_than_at_the_typical_answer_lengthens_the_forecast(int outstanding, int expected)
+    [InlineData(10, 10, 3, 40)]
+    [InlineData(10, 10, 100, 80)]
+    [InlineData(800, 800, 0, 800)]
+    [InlineData(400, 800, 3, 900)]
+    [InlineData(399, 800, 3, 3200)]
+    public void Load_adds_more_than_100_ms_only_if_it_has_slowed_the_peer_down(
+        int whenIdle, int typical, int waiting, int expected)
     {
-        var burst = Enumerable.Range(0, 6).Select(_ => _times.OnAsked(_now)).ToList();
-        _now += Ms(10);
-        burst.ForEach(asked => _times.OnAnswered(asked, _now));
+        var burst = Enumerable.Range(0, 4).Select(_ => _times.OnAsked(_now)).ToList();
+        _times.OnAnswered(burst[0], _now + Ms(whenIdle));
+        _now += Ms(typical);
+        burst[1..].ForEach(asked => _times.OnAnswered(asked, _now));
 
-        for (var i = 0; i < outstanding; i++)
+        for (var i = 0; i < waiting; i++)
             _times.OnAsked(_now);
 
         Assert.Equal(Ms(expected), _times.Forecast(_now).Expected);
     }
 
     [Fact]
-    public void One_answer_from_behind_a_queue_does_not_make_that_queue_look_free()
+    public void An_answer_that_was_overtaken_does_not_bring_lost_requests_back()
     {
-        Array.ForEach([10, 10, 10], Answer);
-        var (first, second) = (_times.OnAsked(_now), _times.OnAsked(_now));
-        _times.OnAnswered(first, _now += Ms(10));
-        _times.OnAnswered(second, _now += Ms(10));
+        var (first, _, third) = (_times.OnAsked(_now), _times.OnAsked(_now), _times.OnAsked(_now));
 
-        _times.OnAsked(_now);
+        _times.OnAnswered(third, _now += Ms(10));
+        _times.OnAnswered(first, _now);
 
-        Assert.Equal(Ms(20), _times.Forecast(_now).Expected);
+        Assert.Equal(Ms(10), _times.Forecast(_now + Ms(500)).Expected);
     }
 
     [Fact]

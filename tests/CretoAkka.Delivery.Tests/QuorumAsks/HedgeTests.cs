@@ -74,14 +74,16 @@ public sealed class HedgeTests : QuorumGroup
     }
 
     [Theory]
-    [InlineData(0.1)]
-    [InlineData(0.45)]
-    [InlineData(0.9)]
-    [InlineData(1.5)]
-    public void Measuring_a_slow_member_delays_no_read_although_all_answers_take_most_of_a_second(double every)
+    [InlineData(0.1, 2000)]
+    [InlineData(0.1, 950)]
+    [InlineData(0.45, 2000)]
+    [InlineData(0.9, 950)]
+    [InlineData(1.5, 2000)]
+    public void Measuring_a_slow_member_delays_no_read_although_all_answers_take_most_of_a_second(
+        double every, int slow)
     {
         Array.ForEach(["a", "b", "c"], name => Behaviours[name] = AnswerAfter(800));
-        Array.ForEach(["d", "e"], name => Behaviours[name] = AnswerAfter(2000));
+        Array.ForEach(["d", "e"], name => Behaviours[name] = AnswerAfter(slow));
         TimesOfReads((int)(15 / every), every);
         Asked.Clear();
 
