@@ -10,6 +10,14 @@ internal sealed class CertificateFile
 {
     public const string PathKey = "certificate.path";
 
+    // .NET's limits guard against the files of strangers. GnuTLS writes twice as many iterations as they allow.
+    private static readonly Pkcs12LoaderLimits Limits = new(Pkcs12LoaderLimits.Defaults)
+    {
+        MacIterationLimit = null,
+        IndividualKdfIterationLimit = null,
+        TotalKdfIterationLimit = null,
+    };
+
     private readonly string? _keyPath;
     private readonly string? _password;
     private readonly X509KeyStorageFlags _flags;
@@ -47,7 +55,7 @@ internal sealed class CertificateFile
 
     private SslStreamCertificateContext FromPkcs12(byte[] file)
     {
-        var all = X509CertificateLoader.LoadPkcs12Collection(file, _password, _flags);
+        var all = X509CertificateLoader.LoadPkcs12Collection(file, _password, _flags, Limits);
         var own = all.LastOrDefault(certificate => certificate.HasPrivateKey)
             ?? throw new CryptographicException("The file has no private key.");
         return WithChain(own, all);

@@ -21,7 +21,6 @@ internal sealed class Connection(
     : AssociationHandle(local, remote)
 {
     private static readonly StreamPipeReaderOptions ReaderOptions = new(bufferSize: 64 << 10, leaveOpen: true);
-    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly SendBuffer _output = new(settings.Framing);
     private readonly TaskCompletionSource _closing = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -44,9 +43,6 @@ internal sealed class Connection(
     public async Task RunAsync(TimeProvider time, TransportLog log)
     {
         var (sending, receiving) = (SendAsync(log), ReceiveAsync(time, log));
-        using var watch = settings.AcknowledgementTimeout > TimeSpan.Zero
-            ? time.CreateTimer(_ => CloseIfUnacknowledged(log), null, CheckInterval, CheckInterval)
-            : null;
         await Task.WhenAny(_closing.Task, sending, receiving).ConfigureAwait(false);
         await receiving.WaitAsync(settings.CloseTimeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Close();
@@ -54,14 +50,6 @@ internal sealed class Connection(
         await Task.WhenAll(sending, receiving).ConfigureAwait(false);
         await stream.DisposeAsync().ConfigureAwait(false);
         _ = NotifyClosedAsync();
-    }
-
-    private void CloseIfUnacknowledged(TransportLog log)
-    {
-        if (!TcpInfo.Of(network.Socket).IsUnacknowledgedFor(settings.AcknowledgementTimeout))
-            return;
-        log.NoAcknowledgement(RemoteAddress, settings.AcknowledgementTimeout);
-        Close();
     }
 
     private async Task SendAsync(TransportLog log)

@@ -4,9 +4,14 @@ using System.Net.Sockets;
 namespace CretoAkka.Sockets;
 
 /// <summary>Resolves host names, and creates sockets with the configured options.</summary>
-internal sealed class SocketFactory(TransportSettings settings)
+/// <param name="settings">The transport's settings.</param>
+/// <param name="onBufferRefused">Gets the key of a buffer size that the system has refused.</param>
+internal sealed class SocketFactory(TransportSettings settings, Action<string>? onBufferRefused = null)
 {
     public Func<string, CancellationToken, Task<IPAddress[]>> LookUp { get; init; } = Dns.GetHostAddressesAsync;
+
+    public Action<Socket, SocketOptionName, int> SetSize { get; init; } =
+        static (socket, buffer, size) => socket.SetSocketOption(SocketOptionLevel.Socket, buffer, size);
 
     public async Task<Socket> ListenAsync(CancellationToken cancellation)
     {
@@ -62,10 +67,22 @@ internal sealed class SocketFactory(TransportSettings settings)
     {
         socket.NoDelay = settings.NoDelay;
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, settings.KeepAlive);
-        if (settings.SendBufferSize is { } send)
-            socket.SendBufferSize = send;
-        if (settings.ReceiveBufferSize is { } receive)
-            socket.ReceiveBufferSize = receive;
+        SetBuffer(socket, SocketOptionName.SendBuffer, settings.SendBufferSize);
+        SetBuffer(socket, SocketOptionName.ReceiveBuffer, settings.ReceiveBufferSize);
+    }
+
+    // Linux reduces a size that is above its limit, while macOS refuses it. DotNetty then keeps the system's size too.
+    private void SetBuffer(Socket socket, SocketOptionName buffer, int? bytes)
+    {
+        try
+        {
+            if (bytes is { } size)
+                SetSize(socket, buffer, size);
+        }
+        catch (SocketException e) when (e.SocketErrorCode == SocketError.NoBufferSpaceAvailable)
+        {
+            onBufferRefused?.Invoke(buffer == SocketOptionName.SendBuffer ? "send-buffer-size" : "receive-buffer-size");
+        }
     }
 
     // A node without a host name has the address 0.0.0.0, which not every operating system can dial.

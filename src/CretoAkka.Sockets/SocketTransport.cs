@@ -60,7 +60,7 @@ public sealed class SocketTransport : Transport
         (System, Config, _time) = (system, config, time);
         _settings = new TransportSettings(system.Settings.Config, config);
         _log = new TransportLog(Logging.GetLogger(system, typeof(SocketTransport)), time);
-        _sockets = new SocketFactory(_settings);
+        _sockets = new SocketFactory(_settings, _log.BufferIsRefused);
         _dialler = new Dialler(_sockets, time);
         _pending = new PendingHandshakes(_log);
         if (_settings.Ssl is { } ssl)
@@ -187,7 +187,7 @@ public sealed class SocketTransport : Transport
                 ? network
                 : await _tls.Value.RunAsync(network, dials ? peer : null, deadline.Token).ConfigureAwait(false);
             var connection = new Connection(local, peer, network, stream, _settings);
-            _ = TrackAsync(RunAsync(connection));
+            _ = TrackAsync(RunAsync(connection, network.Socket, dials));
             return connection;
         }
         catch (AuthenticationException e) when (!_stop.IsCancellationRequested)
@@ -197,10 +197,16 @@ public sealed class SocketTransport : Transport
         }
     }
 
-    private async Task RunAsync(Connection connection)
+    private async Task RunAsync(Connection connection, Socket socket, bool isDialled)
     {
         using var onStop = _stop.Token.Register(connection.Close);
-        await connection.RunAsync(_time, _log).ConfigureAwait(false);
+        using var ended = new CancellationTokenSource();
+        var watch = OperatingSystem.IsLinux() && _settings.AcknowledgementTimeout > TimeSpan.Zero
+            ? new StallWatch(socket, _dialler, _settings, _time, _log).RunAsync(connection, isDialled, ended.Token)
+            : Task.CompletedTask;
+        await connection.RunAsync(_time, _log).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ended.CancelAsync().ConfigureAwait(false);
+        await watch.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     // Makes Shutdown wait for a task.

@@ -28,6 +28,11 @@ internal struct TcpInfo
     [FieldOffset(56)]
     public uint MillisecondsSinceAck;
 
+    /// <summary>The unanswered attempts of either kind.</summary>
+    public readonly int Attempts => Math.Max(Retransmits, Probes);
+
+    public readonly bool IsStalled => Attempts >= MinAttempts;
+
     /// <summary>Reads the state of a connection. The result is empty if the system does not report it.</summary>
     public static TcpInfo Of(Socket socket)
     {
@@ -35,8 +40,7 @@ internal struct TcpInfo
         try
         {
             var bytes = MemoryMarshal.AsBytes(new Span<TcpInfo>(ref info));
-            if (OperatingSystem.IsLinux())
-                socket.GetRawSocketOption((int)ProtocolType.Tcp, Option, bytes);
+            socket.GetRawSocketOption((int)ProtocolType.Tcp, Option, bytes);
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
@@ -46,5 +50,5 @@ internal struct TcpInfo
     }
 
     public readonly bool IsUnacknowledgedFor(TimeSpan limit) =>
-        (Retransmits >= MinAttempts || Probes >= MinAttempts) && MillisecondsSinceAck >= limit.TotalMilliseconds;
+        IsStalled && MillisecondsSinceAck >= limit.TotalMilliseconds;
 }

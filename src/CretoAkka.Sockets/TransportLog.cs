@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
@@ -17,6 +18,7 @@ internal sealed class TransportLog(ILoggingAdapter log, TimeProvider time)
 
     private readonly Lock _lock = new();
     private readonly HashSet<(string? Host, string Cause)> _logged = [];
+    private readonly ConcurrentDictionary<string, bool> _refusedBuffers = [];
     private long _intervalStart = time.GetTimestamp();
 
     /// <summary>The logger itself, which an application's validator gets.</summary>
@@ -57,7 +59,7 @@ internal sealed class TransportLog(ILoggingAdapter log, TimeProvider time)
         if (ShouldWarn(peer.Host, nameof(NoAcknowledgement)))
             log.Warning(
                 "Closed the connection with {Host}:{Port}, because that machine has acknowledged no packet for "
-                + "{Seconds} s. Check the machine, and the network and firewalls on the way",
+                + "{Seconds} s, although it accepts new connections. Check the firewalls on the way",
                 peer.Host, peer.Port, timeout.TotalSeconds);
     }
 
@@ -74,6 +76,12 @@ internal sealed class TransportLog(ILoggingAdapter log, TimeProvider time)
 
     public void SettingIsIgnored(string key, string reason) =>
         log.Warning("{Section}.{Key} has no effect, because {Cause}", TransportSettings.Section, key, reason);
+
+    public void BufferIsRefused(string key)
+    {
+        if (_refusedBuffers.TryAdd(key, true))
+            SettingIsIgnored(key, "the operating system refuses that size. Lower it, or set it to 0b");
+    }
 
     public void RenewalFailed(string cause) =>
         log.Warning("TLS keeps the last good certificates until this is corrected: {Cause}", cause);

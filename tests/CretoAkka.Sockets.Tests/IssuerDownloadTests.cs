@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Remote.Transport.DotNetty;
 
@@ -31,6 +32,17 @@ public sealed class IssuerDownloadTests(Certificates certificates) : ChainTest(c
             var setup = new DotNettySslSetup(Import(Issue("node", issuer)), suppressValidation: false);
             return StartAsync(WriteChain("a", Below(issuer), issuer), setup);
         }));
+
+    [Fact]
+    public async Task A_pkcs12_file_may_have_as_many_iterations_as_gnutls_writes()
+    {
+        var own = Issue("node", Company);
+        var hocon = WritePkcs12(own);
+        var strong = new PbeParameters(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, 600_000);
+        await File.WriteAllBytesAsync(PathOf("a.pfx"), own.ExportPkcs12(strong, "secret"));
+
+        await AssertConnectAsync(await StartAsync(hocon), await StartAsync(Below(Company), Company));
+    }
 
     // Offers a web address for an issuer, and returns whether it was requested. A start waits for its downloads.
     private static async Task<bool> DownloadsAsync(Func<X509Extension, Task> start)

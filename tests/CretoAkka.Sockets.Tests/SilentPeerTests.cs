@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Runtime.InteropServices;
 
 namespace CretoAkka.Sockets.Tests;
 
@@ -9,23 +8,59 @@ public sealed class SilentPeerTests(Certificates certificates) : TransportTest(c
     [LinuxTheory]
     [InlineData(10)]
     [InlineData(100_000)] // Fills the buffer of the peer that hangs.
-    public async Task A_forgotten_connection_is_closed_and_that_of_a_hung_process_stays(int bytes)
+    public async Task Only_a_connection_that_a_firewall_has_forgotten_is_closed(int bytes)
     {
-        var node = await ListenAsync(Driver.Sockets, Tcp.Set("acknowledgement-timeout = 1ms"));
-        using var hung = Tcp.Dial(node.Address);
-        var toHung = await node.AcceptAsync();
-        using var forgotten = Tcp.Dial(node.Address);
-        var toForgotten = await node.AcceptAsync();
-        DropAllPackets(forgotten.Client);
+        var node = await ListenAsync(
+            Driver.Sockets, Tcp.Set("acknowledgement-timeout = 1ms, connection-timeout = 40d"));
+        using TcpListener reachable = new(IPAddress.Loopback, 0), unreachable = new(IPAddress.Loopback, 0);
+        var (toHung, hung) = await DialAsync(node, reachable);
+        var (toCut, cut) = await DialAsync(node, unreachable);
+        var (toForgotten, forgotten) = await DialAsync(node, reachable);
+        using var caller = Tcp.Dial(node.Address);
+        var toCaller = await node.AcceptAsync();
+        unreachable.Stop();
+        Array.ForEach([cut, forgotten, caller.Client], PacketFilter.DropAll);
         var frames = Enumerable.Repeat(ConnectionEnd.Payload(bytes), 200).ToList();
 
-        toHung.Write(frames);
-        toForgotten.Write(frames);
+        Array.ForEach([toHung, toCut, toCaller, toForgotten], end => end.Write(frames));
 
         await AdvanceUntilAsync(toForgotten.EndsAsync());
         Assert.True(node.Log.Says("has acknowledged no packet"));
-        toHung.Write([frames[0]]);
-        await hung.GetStream().ReadExactlyAsync(new byte[201 * (bytes + Framing.HeaderLength)]);
+        Array.ForEach([cut, caller.Client], PacketFilter.Remove);
+        foreach (var (near, far) in new[] { (toHung, hung), (toCut, cut), (toCaller, caller.Client) })
+        {
+            near.Write([frames[0]]);
+            await using var stream = new NetworkStream(far, ownsSocket: true);
+            await stream.ReadExactlyAsync(new byte[201 * (bytes + Framing.HeaderLength)]);
+        }
+        forgotten.Dispose();
+    }
+
+    [LinuxTheory]
+    [InlineData(2_000, 900_000)]
+    public void Pauses_are_short_only_during_a_stall_and_the_connection_still_lasts(int pause, int givesUpAfter)
+    {
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        var (pauses, usual) = (new ResendPauses(socket), Read());
+
+        pauses.Shorten(isOn: true);
+        pauses.Shorten(isOn: true);
+        Assert.Equal(usual.Pause is null ? usual : (pause, givesUpAfter), Read());
+
+        pauses.Shorten(isOn: false);
+        Assert.Equal(usual, Read());
+
+        (int? Pause, int? GivesUpAfter) Read() =>
+            (Option(ResendPauses.MaxPauseOption), Option(ResendPauses.UserTimeoutOption));
+
+        // Null on a kernel that lacks the option.
+        int? Option(int name)
+        {
+            var value = new byte[sizeof(int)];
+            return Record.Exception(() => socket.GetRawSocketOption((int)ProtocolType.Tcp, name, value)) is null
+                ? BitConverter.ToInt32(value)
+                : null;
+        }
     }
 
     [LinuxTheory]
@@ -36,7 +71,7 @@ public sealed class SilentPeerTests(Certificates certificates) : TransportTest(c
         listener.Start();
         using var near = new TcpClient("127.0.0.1", ((IPEndPoint)listener.LocalEndpoint).Port);
         using var far = await listener.AcceptSocketAsync();
-        DropAllPackets(far);
+        PacketFilter.DropAll(far);
 
         await near.Client.SendAsync(new byte[10]);
 
@@ -56,14 +91,10 @@ public sealed class SilentPeerTests(Certificates certificates) : TransportTest(c
         Assert.Equal(counts, info.IsUnacknowledgedFor(Seconds(15)));
     }
 
-    // Attaches a BPF program of one instruction, "return 0", so that the kernel drops packets as a firewall would.
-    private static void DropAllPackets(Socket socket)
+    private static async Task<(ConnectionEnd Near, Socket Far)> DialAsync(BareTransport node, TcpListener listener)
     {
-        const int SocketLevel = 1, AttachFilter = 26;
-        var program = GC.AllocateArray<byte>(8, pinned: true);
-        program[0] = 6;
-        nint[] header = [1, Marshal.UnsafeAddrOfPinnedArrayElement(program, 0)];
-        socket.SetRawSocketOption(SocketLevel, AttachFilter, MemoryMarshal.AsBytes(header.AsSpan()));
-        GC.KeepAlive(program);
+        listener.Start();
+        var near = await node.DialAsync(node.Address.WithPort(((IPEndPoint)listener.LocalEndpoint).Port));
+        return (near, await listener.AcceptSocketAsync());
     }
 }

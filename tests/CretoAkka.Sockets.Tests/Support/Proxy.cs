@@ -5,7 +5,7 @@ using Akka.Actor;
 
 namespace CretoAkka.Sockets.Tests.Support;
 
-/// <summary>A TCP proxy on loopback that can split, stall and reset its connections.</summary>
+/// <summary>A TCP proxy on loopback that can split, stall, cut and reset its connections.</summary>
 internal sealed class Proxy : IDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -29,6 +29,11 @@ internal sealed class Proxy : IDisposable
     public void Stall() => _stall = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public void Resume() => _stall?.TrySetResult();
+
+    /// <summary>Drops every packet that comes to the proxy, also those of new connections. Linux only.</summary>
+    public void Cut() => Array.ForEach([_listener.Server, .. _sockets], PacketFilter.DropAll);
+
+    public void Heal() => Array.ForEach([_listener.Server, .. _sockets], PacketFilter.Remove);
 
     public void Reset()
     {
