@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Newtonsoft.Json.Serialization;
@@ -5,8 +6,8 @@ using Newtonsoft.Json.Serialization;
 namespace CretoAkka.Payloads;
 
 /// <summary>
-/// Finds the members that Akka's default serializer would write and set again, although their fields look like caches.
-/// Thread-safe.
+/// Finds the members that Akka's default serializer would write and set again, although their fields look like caches,
+/// and the getters that may show a private sequence. Thread-safe.
 /// </summary>
 /// <remarks>
 /// A property is compared through its getter. Finding its field would need its IL, which a coverage tool changes.
@@ -40,11 +41,13 @@ internal static class AkkaState
         var skipped = StateFields.AllOf(type).Except(StateFields.SentOf(type)).ToList();
         if (skipped.Count == 0 || MemberTypes.IsOfRuntime(type) || ContractOf(type) is not { } contract)
             return [];
+        // A getter computes a cache again on the receiver, so comparing the getters tells state from caches.
+        var hidesSequence = skipped.Exists(field => IsSequence(field.FieldType) && !StateFields.IsMarkedIgnored(field));
         var members =
             from akka in contract.Properties
             where akka is { Ignored: false, Readable: true } && !StateFields.IsCacheType(akka.PropertyType!)
             from info in akka.DeclaringType!.GetMember(akka.UnderlyingName!, Declared)
-            where HasPrivateWriter(info)
+            where HasPrivateWriter(info) || (hidesSequence && IsSequence(akka.PropertyType!))
                 || contract.CreatorParameters.GetClosestMatchProperty(akka.PropertyName!) is not null
             where StateFields.Behind(info) is { } field
                 ? skipped.Contains(field) && !StateFields.IsMarkedIgnored(field)
@@ -52,6 +55,10 @@ internal static class AkkaState
             select new Member(info, akka);
         return [.. members];
     }
+
+    // Private texts and bytes are mostly cached digests, and checking those would slow every send down.
+    private static bool IsSequence(Type type) =>
+        type.IsAssignableTo(typeof(IEnumerable)) && type != typeof(string) && type != typeof(byte[]);
 
     // Akka calls private setters even without an attribute, unlike Newtonsoft's default contract.
     private static bool HasPrivateWriter(MemberInfo member) =>

@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Runtime.ExceptionServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -36,6 +37,11 @@ internal readonly struct LazySequences : IDisposable
         // If it was written, the copy is a list that was read, or a query that a getter makes of such a list.
         return _state.Copies?.Contains(copy) == true || IsLazy(copy.GetType());
     }
+
+    /// <summary>Returns whether a sequence is lazy and was not written, so that its copy may be any other.</summary>
+    public static bool IsLeftBehind(object? sent, object? copy) =>
+        Used > 0 && sent is IEnumerable and not string && sent != copy && IsLazy(sent.GetType())
+        && !(copy is not null && _state.Copies?.Contains(copy) == true);
 
     /// <summary>Records a sequence that was read, if this thread is checking what it has written.</summary>
     public static void OnRead(object? copy)

@@ -72,10 +72,10 @@ internal sealed class StateComparer
             return true;
         // Private fields of a runtime type, such as StringBuilder, hold state and must not be skipped as caches.
         var type = sent.GetType();
-        var different = (MemberTypes.IsOfRuntime(type) ? StateFields.AllOf(type) : StateFields.SentOf(type))
-            .FirstOrDefault(field => !AreEqual(field.GetValue(sent), field.GetValue(read)))
-            ?? FindDifferentAkkaState(sent, read)
-            ?? FindDifferentProperty(sent, read);
+        var fields = MemberTypes.IsOfRuntime(type) ? StateFields.AllOf(type) : StateFields.SentOf(type);
+        var different = FindDifferentProperty(sent, read) // First, because an accessor changes its fields too.
+            ?? fields.FirstOrDefault(field => !IsUnchanged(field, field.GetValue(sent), field.GetValue(read)))
+            ?? FindDifferentAkkaState(sent, read);
         _visiting.Remove(sent);
         if (different is null && (AkkaState.Of(type).Length > 0 || WrittenAccessors.Of(type).Length > 0))
             (_equalCopies ??= new(ReferenceEqualityComparer.Instance))[sent] = read;
@@ -84,11 +84,17 @@ internal sealed class StateComparer
         return different is null;
     }
 
+    // The receiver's constructor makes the same lazy sequence only if no setter can have replaced it.
+    private bool IsUnchanged(FieldInfo field, object? value, object? copy) => AreEqual(value, copy)
+        && !(LazySequences.IsLeftBehind(value, copy)
+            && StateFields.MemberOf(field) is not (PropertyInfo { SetMethod: null } or FieldInfo { IsInitOnly: true }));
+
     private MemberInfo? FindDifferentAkkaState(object sent, object read)
     {
         foreach (var member in AkkaState.Of(sent.GetType()))
         {
-            if (!AreEqual(member.ValueIn(sent), member.ValueIn(read)))
+            var (value, copy) = (member.ValueIn(sent), member.ValueIn(read));
+            if (LazySequences.IsLeftBehind(value, copy) || !AreEqual(value, copy))
                 return member.Info;
         }
         return null;

@@ -17,6 +17,10 @@ internal static class WrittenAccessors
     /// <summary>Returns the properties that take a value, and cannot be proven to return it unchanged.</summary>
     public static Accessors[] Of(Type type) => Known.GetValue(type, Find);
 
+    /// <summary>Returns whether a property is among those of its type.</summary>
+    public static bool Contains(PropertyInfo property) =>
+        Array.Exists(Of(property.ReflectedType!), one => one.Property == property);
+
     private static Accessors[] Find(Type type)
     {
         var marked = Array.FindAll(type.GetConstructors(), IsMarked);

@@ -1,0 +1,101 @@
+using System.Text.Json.Serialization;
+
+namespace CretoAkka.Tests.Payloads;
+
+/// <summary>A sequence behind a private field or setter is state, unless the receiver computes it again.</summary>
+public sealed class PrivateSequenceTests : CodecTest
+{
+    private static IEnumerable<int> Lazy => Enumerable.Range(1, 3).Where(one => one > 0);
+
+    public static TheoryData<object, string> Refused => new()
+    {
+        { new Loaded(Lazy.ToList()).Load([1]), "mark the field that it reads with [JsonInclude]" },
+        { new Loaded(Lazy).Load(Lazy), "mark the field that it reads with [JsonInclude]" },
+        { new Listed().Add(1), "mark the field that it reads with [JsonInclude]" },
+        { new Selection(Lazy).Choose(2), "or mark it with [JsonInclude]" },
+        { new Selection(Lazy).Mark(2), "or mark it with [JsonInclude]" },
+    };
+
+    [Theory]
+    [MemberData(nameof(Refused))]
+    public void A_sequence_that_would_stay_behind_is_refused(object message, string advice) =>
+        Assert.Contains(advice, Refusal(message), StringComparison.Ordinal);
+
+    [Fact]
+    public void With_the_advice_the_sequences_arrive()
+    {
+        var copy = Pass(new Included().Load(Lazy));
+
+        Assert.Equal([1, 2, 3], copy.Items);
+        Assert.Equal([1, 2, 3], copy.Chosen);
+    }
+
+    [Fact]
+    public void A_cached_sequence_and_a_computed_query_arrive()
+    {
+        var cached = new Cached([2, 1]);
+        Assert.Equal([1, 2], cached.Sorted);
+
+        Assert.Equal([1, 2], Pass(cached).Sorted);
+        Assert.Equal([2], Pass(new Queried(Lazy)).Even);
+        Assert.Empty(Pass(new Listed()).Items);
+    }
+
+    private sealed record Loaded(IEnumerable<int> Other)
+    {
+        private IEnumerable<int> _items = Other.Where(_ => false);
+
+        public IEnumerable<int> Items => _items;
+
+        public Loaded Load(IEnumerable<int> items)
+        {
+            _items = items;
+            return this;
+        }
+    }
+
+    private sealed record Listed
+    {
+        private List<int> _items = [];
+
+        public IReadOnlyList<int> Items => _items.AsReadOnly();
+
+        public Listed Add(int item)
+        {
+            _items = [.. _items, item];
+            return this;
+        }
+    }
+
+    private sealed record Selection(IEnumerable<int> All)
+    {
+        public IEnumerable<int> Chosen { get; private set; } = All.Where(_ => false);
+
+        public Selection Choose(int least) => this with { Chosen = All.Where(one => one >= least) };
+
+        public Selection Mark(int one) => this with { Chosen = [one] };
+    }
+
+    private sealed record Included
+    {
+        [JsonInclude]
+        private IEnumerable<int> _items = [];
+
+        public IEnumerable<int> Items => _items;
+
+        [JsonInclude]
+        public IEnumerable<int> Chosen { get; private set; } = [];
+
+        public Included Load(IEnumerable<int> items) => this with { _items = items, Chosen = items };
+    }
+
+    private sealed record Cached(int[] Numbers)
+    {
+        public IReadOnlyList<int> Sorted => field ??= [.. Numbers.Order()];
+    }
+
+    private sealed record Queried(IEnumerable<int> All)
+    {
+        public IEnumerable<int> Even { get; } = All.Where(one => one % 2 == 0);
+    }
+}
