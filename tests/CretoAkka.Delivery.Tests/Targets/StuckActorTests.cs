@@ -42,6 +42,26 @@ public sealed class StuckActorTests : TwoNodes
     }
 
     [Theory]
+    [InlineData(10, 0)]
+    [InlineData(40, 2000)]
+    public void The_messages_for_a_stuck_node_that_is_killed_get_the_grace_of_a_new_outage(int down, int lost)
+    {
+        StartWithSlowTarget("creto.circuit-breaker.fallback.grace-period = 20s");
+        Send(0, 2);
+        Pass(15);
+        Send(2, 3000);
+        Pass(60);
+
+        B.Kill();
+        Pass(down);
+        Network.Start("b");
+        B.System.ActorOf(Act.On((message, _) => B.Received.Tell(message)), "slow");
+        Pass(10);
+
+        Assert.Equal(Enumerable.Range(2 + lost, 3000 - lost), Numbers);
+    }
+
+    [Theory]
     [InlineData(140, 1000, 0)]
     [InlineData(140, 1, 0)]
     [InlineData(30, 1, 20_000)]

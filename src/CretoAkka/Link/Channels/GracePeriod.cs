@@ -21,6 +21,9 @@ internal sealed class GracePeriod(FallbackSettings limits, TimeSpan began, TimeS
 
     private TimeSpan _length = length;
 
+    // A peer whose target is stuck has not left yet, so its time counts from its last answer.
+    private TimeSpan? _stuckAt;
+
     // The inbound session may meet the next process before the outbound session misses the previous one.
     private bool _hasNextProcessSpoken;
     private (TimeSpan Since, TimeSpan Renewed)? _answers;
@@ -30,9 +33,9 @@ internal sealed class GracePeriod(FallbackSettings limits, TimeSpan began, TimeS
     public TimeSpan Began => began;
 
     /// <summary>When the grace period of the outage ends.</summary>
-    public TimeSpan Ends => began + _length;
+    public TimeSpan Ends => (_stuckAt ?? began) + _length;
 
-    private TimeSpan PauseEnds => Times.Min(Ends, began + QueueBudget.ShortPause);
+    private TimeSpan PauseEnds => Times.Min(Ends, (_stuckAt ?? began) + QueueBudget.ShortPause);
 
     private TimeSpan FullLength => limits.EffectiveGrace;
 
@@ -90,12 +93,13 @@ internal sealed class GracePeriod(FallbackSettings limits, TimeSpan began, TimeS
         }
         if (isData && FullLength >= AnswerPeriod * 2 && Times.Since(_answers?.Renewed, now) >= AnswerPeriod)
             _answers = (Answers(now)?.Renewed ?? now, now);
+        if (sign == SignOfLife.WhileTargetIsStuck && limits.DrainRate == 0)
+            _stuckAt = now;
         _return = (sign, _return) switch
         {
-            (SignOfLife.None, _) or (SignOfLife.AfterFailedSession, not null) => _return,
-            (SignOfLife.WhileCallsFail or SignOfLife.WhileTargetIsStuck, _)
-                when limits.DrainRate > 0 || FullLength == TimeSpan.Zero => _return,
-            (SignOfLife.WhileTargetIsStuck, _) => new(Since: TimeSpan.Zero, now, now),
+            (SignOfLife.None or SignOfLife.WhileTargetIsStuck, _) => _return,
+            (SignOfLife.AfterFailedSession, not null) => _return,
+            (SignOfLife.WhileCallsFail, _) when limits.DrainRate > 0 || FullLength == TimeSpan.Zero => _return,
             (SignOfLife.ThroughCarrier or SignOfLife.WhileCallsFail, { } back) when now < back.PauseEnds =>
                 new(back.Since, now, now),
             (not SignOfLife.NewProcess, { } back) when IsBack(now) => back with { LastSign = now },
