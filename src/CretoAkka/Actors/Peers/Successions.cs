@@ -30,19 +30,30 @@ internal sealed class Successions(IEnumerable<Peer> peers)
     public IEnumerable<Peer> FormerNamesOf(Peer peer) => peers
         .Where(other => other != peer && (_moved.ContainsKey(other) || IsClientOf(other, peer.Session.Incarnation)));
 
-    /// <summary>Makes a peer the successor of the clients of the process that has answered at its address.</summary>
+    /// <summary>
+    /// Makes a peer the successor of the clients at its new address. If that waited for the peer's first answer, a
+    /// reply to the client could pass an earlier message to the peer.
+    /// </summary>
+    public void OnAddress(Peer peer)
+    {
+        if (peer is not { HasSession: true, Node: { } node })
+            return;
+        var clients = peers.Where(other => other is { TakesMessages: false, Session.Incarnation: not 0 }
+            && other.Origin is { IsDisconnected: false } origin && origin.Address == node);
+        lock (_lock)
+            Begin(peer, clients);
+    }
+
+    /// <summary>Makes a peer the successor of exactly the clients whose process has answered at its address.</summary>
     /// <returns>False while such a client still has replies on their way.</returns>
     public bool TryTakeOver(Peer peer, long incarnation)
     {
         var clients = peers.Where(other => IsClientOf(other, incarnation)).ToList();
         lock (_lock)
         {
-            foreach (var client in clients.Where(client => client.Successor is null))
-            {
-                _busy[client] = true;
-                client.Successor = peer;
-                _successors.Add(peer);
-            }
+            foreach (var other in peers.Where(other => other.Successor == peer && _busy.ContainsKey(other)))
+                other.Successor = clients.Contains(other) ? peer : null;
+            Begin(peer, clients);
         }
         var busy = clients.Where(_busy.ContainsKey).ToList();
         busy.ForEach(client => client.Actor.Tell(ChannelProtocol.SuccessorWaits.Instance, ActorRefs.NoSender));
@@ -65,6 +76,16 @@ internal sealed class Successions(IEnumerable<Peer> peers)
         _moved.TryRemove(peer, out _);
         _busy.TryRemove(peer, out _);
         End(peer);
+    }
+
+    private void Begin(Peer successor, IEnumerable<Peer> clients)
+    {
+        foreach (var client in clients.Where(client => client.Successor is null))
+        {
+            _busy[client] = true;
+            client.Successor = successor;
+            _successors.Add(successor);
+        }
     }
 
     // Gives the clients of a peer their replies back.

@@ -1,0 +1,65 @@
+using Akka.Actor;
+using CretoAkka.Delivery.Tests.Support;
+
+namespace CretoAkka.Delivery.Tests.Ordering;
+
+/// <summary>Node a keeps the <c>Sender</c> of the client b, and adds a peer named "worker".</summary>
+public sealed class RenamedClientTests : TwoNodes
+{
+    private IActorRef _sender = ActorRefs.Nobody;
+
+    public RenamedClientTests()
+    {
+        Network.Start("a", replica: _ => Act.On((_, context) => _sender = context.Sender));
+        Network.Start("b").Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
+        B.Circuits.GetActor("a").Tell("join", B.Replica);
+        Pass(1);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(0.01)]
+    [InlineData(0.2)]
+    public void Messages_of_one_thread_keep_their_order_under_both_names(double roundTrip)
+    {
+        SetRoundTrip(roundTrip);
+        var sent = 0;
+        Pass(0.1, () => _sender.Tell(sent++));
+
+        A.Circuits.AddPeer("worker", VirtualNode.AddressOf("b"));
+        Pass(2, () => (sent % 2 == 0 ? A.Circuits.GetActor("worker") : _sender).Tell(sent++));
+        Pass(3);
+
+        Assert.Equal(Enumerable.Range(0, sent), Numbers);
+    }
+
+    [Theory]
+    [InlineData("c")]
+    [InlineData("gone")]
+    public void A_peer_at_another_address_does_not_get_the_replies(string node)
+    {
+        var other = Network.Start("c");
+
+        A.Circuits.AddPeer("worker", VirtualNode.AddressOf(node));
+        _sender.Tell(1);
+        Pass(0.1);
+
+        Assert.Equal([1], Numbers);
+        Assert.Empty(other.Received.Messages);
+    }
+
+    [Fact]
+    public void Another_process_at_the_address_does_not_get_the_replies()
+    {
+        Network.Start("b", hocon: "creto.node = worker");
+
+        A.Circuits.AddPeer("worker", VirtualNode.AddressOf("b"));
+        _sender.Tell(1);
+        A.Circuits.Send("worker", 2);
+        Pass(3);
+        _sender.Tell(3);
+        Pass(3);
+
+        Assert.Equal([2], Numbers);
+    }
+}
