@@ -82,10 +82,61 @@ public sealed class LackOfMemoryTests : IDisposable
         Assert.Equal(Enumerable.Range(0, 12), _numbers);
     }
 
-    private void Start(int cost = 0, string sender = "")
+    [Fact]
+    public void A_message_waits_while_the_backlog_of_another_peer_shrinks()
+    {
+        StartBesideBacklog(cost: 10);
+
+        _network.PassUntil(() => _numbers.Count == 9, Seconds(100));
+        Heap.Room = 100;
+        _network.Pass(Seconds(40));
+
+        Assert.Equal([.. Enumerable.Range(0, 10), 99], _numbers);
+    }
+
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(1000, true)]
+    public void A_message_that_never_fits_is_refused_when_the_other_backlog_is_gone(int cost, bool removesPeer)
+    {
+        StartBesideBacklog(cost, "100s");
+        if (removesPeer)
+            T.Circuits.RemovePeer("flooder");
+
+        _network.Pass(Seconds(60));
+
+        Assert.Contains(T.Warnings, line => line.Contains("is dropped", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void The_sender_gives_up_if_the_other_backlog_does_not_shrink()
+    {
+        StartBesideBacklog(cost: 1000, "100s");
+
+        _network.Pass(Seconds(90));
+        Assert.Equal(0, A.Circuits.FindPeer("t")!.LostMessages);
+        _network.Pass(Seconds(110));
+
+        Assert.Equal(1, A.Circuits.FindPeer("t")!.LostMessages);
+    }
+
+    private void StartBesideBacklog(int cost, string maxQueueTime = "25s")
+    {
+        _network.Start("flooder");
+        Start(cost, $"creto.circuit-breaker.fallback.max-queue-time = {maxQueueTime}", noticesStuck: false);
+        Heap.Room = 10;
+        for (byte number = 0; number < 10; number++)
+            _network.Nodes["flooder"].Circuits.Send("t", new Block([number, .. new byte[200_000]]));
+        _network.Pass(Seconds(0.5));
+        Send(99, 1, bytes: 200_000);
+    }
+
+    private void Start(int cost = 0, string sender = "", bool noticesStuck = true)
     {
         var settings = CretoConfiguration.Reference.ToSettings();
         settings = settings with { Fallback = settings.Fallback with { MemoryBytes = 25_600_000 } };
+        if (!noticesStuck)
+            settings = settings with { Session = settings.Session with { StuckTimeout = TimeSpan.Zero } };
         _network.Start("a", hocon: sender);
         _network.Start("t", settings, replica: t => Props.Create(() => new Reader(_numbers, t.Time, Seconds(cost))));
         _network.Introduce();

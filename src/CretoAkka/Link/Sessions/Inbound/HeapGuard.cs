@@ -18,6 +18,7 @@ internal sealed class HeapGuard(long size, IHeap? heap)
     // The collector needs the rest to work in.
     private readonly long _usable = size / 100 * 85;
     private long _nextCollection;
+    private long _backlogBytes;
 
     // After a lack of memory, a large message needs a heap below this size until that time.
     private (long UsedBytes, TimeSpan Until) _shortage;
@@ -26,6 +27,11 @@ internal sealed class HeapGuard(long size, IHeap? heap)
 
     /// <summary>A backlog of this size always has room, even if the application has filled the heap.</summary>
     public long AssuredBytes { get; } = size / 256;
+
+    /// <summary>The bytes of all backlogs that are larger than <see cref="AssuredBytes"/>.</summary>
+    public long BacklogBytes => Volatile.Read(ref _backlogBytes);
+
+    public void AddBacklog(long bytes) => Interlocked.Add(ref _backlogBytes, bytes);
 
     public bool HasRoomFor(long backlog, TimeSpan now)
     {

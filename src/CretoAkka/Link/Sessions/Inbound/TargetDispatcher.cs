@@ -1,5 +1,6 @@
 using Akka.Actor;
 using CretoAkka.Circuits;
+using CretoAkka.Core;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Metrics;
@@ -49,6 +50,18 @@ internal sealed class TargetDispatcher(
             hasProgress |= limit?.Recheck() == true;
         return hasProgress;
     }
+
+    /// <inheritdoc cref="MailboxLimit.Advance"/>
+    public TimeSpan? AdvanceLimits(TimeSpan now)
+    {
+        TimeSpan? next = null;
+        foreach (var limit in _limits)
+            next = Times.Earliest(next, limit?.Advance(now));
+        return next;
+    }
+
+    /// <inheritdoc cref="MailboxLimit.Retire"/>
+    public void Retire() => Array.ForEach(_limits, static limit => limit?.Retire());
 
     /// <inheritdoc cref="TargetFinder.Find"/>
     public IActorRef? Find(string path)
