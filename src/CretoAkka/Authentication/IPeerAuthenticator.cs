@@ -15,7 +15,7 @@ public interface IPeerAuthenticator
 {
     /// <summary>
     /// A number that must change after the key of any peer was set or removed. Each session is then verified
-    /// again, and ends if its key is no longer valid. Must be fast. The default, for fixed keys, is always 0.
+    /// again, and stops while its key is not valid. Must be fast. The default, for fixed keys, is always 0.
     /// </summary>
     long KeysVersion => 0;
 

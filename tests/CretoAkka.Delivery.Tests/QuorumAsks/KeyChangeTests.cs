@@ -1,3 +1,4 @@
+using CretoAkka.Authentication;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Quorums;
 
@@ -51,8 +52,10 @@ public sealed class KeyChangeTests : QuorumGroup
         Assert.Equal("abcde", Quorum(All));
     }
 
-    [Fact]
-    public void A_key_that_is_removed_and_set_again_loses_and_repeats_no_message()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_key_that_is_removed_or_wrong_and_then_set_again_loses_and_repeats_no_message(bool isRemoved)
     {
         var key = CreateKey("b");
         Keys["a"].SetPublicKey("b", key);
@@ -61,13 +64,35 @@ public sealed class KeyChangeTests : QuorumGroup
         for (var i = 0; i < 20; i++)
             Exchange(seconds: 0.002);
 
-        Keys["a"].RemovePublicKey("b");
+        if (isRemoved)
+            Keys["a"].RemovePublicKey("b");
+        else
+            Keys["a"].SetPublicKey("b", CreateKey("f"));
         for (var i = 0; i < 20; i++)
             Exchange(seconds: 0.2);
         Keys["a"].SetPublicKey("b", key);
         Pass(30);
 
         Assert.Equal([40, 40], Asked.CountBy(name => name).Select(count => count.Value));
+    }
+
+    [Fact]
+    public void A_running_process_that_changes_its_key_loses_and_repeats_no_message()
+    {
+        var (old, next) = (Network.Authenticators("b")!, CreateKey("b"));
+        var (changing, renewed) = (new ChangingKey { Current = old }, Network.Authenticators("b")!);
+        Network.Authenticators = _ => changing;
+        StartMember("b");
+        Pass(5);
+        for (var i = 0; i < 20; i++)
+            Exchange(seconds: 0.002);
+
+        Keys["a"].SetPublicKey("b", next);
+        Exchange();
+        changing.Current = renewed;
+        Pass(30);
+
+        Assert.Equal([21, 21], Asked.CountBy(name => name).Select(count => count.Value));
     }
 
     [Fact]
@@ -88,5 +113,19 @@ public sealed class KeyChangeTests : QuorumGroup
         A.Circuits.Send("b", "to b");
         B.Circuits.Send("a", "to a");
         Pass(seconds);
+    }
+
+    private sealed class ChangingKey : IPeerAuthenticator
+    {
+        public required IPeerAuthenticator Current { get; set; }
+
+        public bool Knows(PeerId peer) => Current.Knows(peer);
+
+        public byte[] Sign(ReadOnlySpan<byte> data) => Current.Sign(data);
+
+        public bool Verify(PeerId peer, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature) =>
+            Current.Verify(peer, data, signature);
+
+        public IKeyExchange BeginExchange() => Current.BeginExchange();
     }
 }

@@ -127,10 +127,11 @@ public sealed class ReplayTests : AuthenticNetworkTest
         Network.PassUntil(() => b.Circuits.GetMessages(A).IsEstablished, Ms(2000));
         var (hello, before) = (Last<Hello>("b"), Last<Welcome>("a"));
 
-        a.Circuits.RemovePeer(B);
-        Network.Pass(Ms(100));
-        a.Circuits.AddPeer(B);
         Network.Wire("b", "a").Loses = static _ => false;
+        b = Network.Start("b", TestSettings.Of(Peer)); // Its first frame makes a forget the proposed session.
+        b.Circuits.AddPeer(A, VirtualNode.AddressOf("a"));
+        b.Circuits.Send(A, 0);
+        Network.PassUntil(() => a.Received.Messages.Count > 0, Ms(2000));
         Network.Wire("b", "a").Carries = _ => [hello];
         Network.Pass(Ms(2000), () => b.Circuits.Send(A, 0));
 

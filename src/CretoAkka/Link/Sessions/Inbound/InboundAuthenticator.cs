@@ -62,7 +62,7 @@ internal sealed class InboundAuthenticator(
     {
         if (sessions.Find(frame.Nonce) is not { } session)
             Deny(frame.Nonce, sender, now);
-        else if (Mac.Verify(session.Proof!.Keys.Frames, frame.Bytes))
+        else if (!session.Proof!.IsRevoked && Mac.Verify(session.Proof.Keys.Frames, frame.Bytes))
         {
             if (session.State == SessionState.Proposed)
                 Handshake.Complete(session);

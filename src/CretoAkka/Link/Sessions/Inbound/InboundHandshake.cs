@@ -39,22 +39,22 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
             return Sign(handshake, m.Ping, ownKey: default);
         if ((known ?? Propose(handshake)) is not { } session)
             return null;
-        (session.Hello, session.HighestPing) = (m, Math.Max(session.HighestPing, m.Ping));
+        (session.Hello, session.HighestPing, session.IsRevoked) = (m, Math.Max(session.HighestPing, m.Ping), false);
         return Sign(handshake, m.Ping, session.OwnKey);
     }
 
-    /// <summary>Forgets all sessions, unless the active one still verifies with the peer's current key.</summary>
+    /// <summary>Marks the sessions that the peer's current key does not prove, and unmarks the others.</summary>
     public void Revalidate()
     {
-        if (!IsStillValid(sessions.Active))
-            Forget(static _ => true);
+        foreach (var session in sessions.All)
+        {
+            if (session.Proof is { Hello: { } hello } proof)
+                proof.IsRevoked = !by.Verify(peer, proof.HandshakeData.Hello(hello.Ping), hello.Proof!.Signature.Span);
+        }
     }
 
     /// <summary>Calls <see cref="Revalidate"/> if any key has changed. Call it before you use a session.</summary>
-    /// <returns>
-    /// False if the peer's key was removed. Its sessions are then unusable, but are kept for the reason that
-    /// <see cref="Outbound.OutboundHandshake.IsSuspended"/> gives.
-    /// </returns>
+    /// <returns>False if the peer's key was removed.</returns>
     public bool FollowKeys()
     {
         var version = by.KeysVersion;
@@ -71,8 +71,7 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
     public void Complete(SessionRecord session)
     {
         sessions.Activate(session);
-        Forget(other => other.State == SessionState.Proposed
-            || (other.State == SessionState.Displaced && !IsStillValid(other))); // A replaced key keeps no session.
+        Forget(static other => other.State == SessionState.Proposed);
     }
 
     /// <summary>Reads a report about other peers.</summary>
@@ -82,7 +81,8 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
     /// </returns>
     public PrimaryReport? Open(AuthenticatedPrimaryReport m)
     {
-        if (sessions.Find(m.Nonce) is not { Proof: { } proof } session || !Mac.Verify(proof.Keys.Reports, m.Bytes))
+        if (sessions.Find(m.Nonce) is not { Proof: { IsRevoked: false } proof } session
+            || !Mac.Verify(proof.Keys.Reports, m.Bytes))
             return null;
         return Mac.PrimaryReport(m) is { } report && session.TryAccept(report) ? report : null;
     }
@@ -91,7 +91,7 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
     /// <returns>The message. Null if the peer did not write it in a known session, or if it is a replay.</returns>
     public Detoured? Open(AuthenticatedDetoured m)
     {
-        if (Find(m.Nonce) is not { } session
+        if (Find(m.Nonce) is not { IsRevoked: false } session
             || !Mac.Verify(session.Keys.Detours, m.Bytes)
             || Mac.Detoured(m) is not { } detoured
             || detoured.Number <= session.LastDetoured)
@@ -105,9 +105,6 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
     {
         Proof = new(default, by.Sign(HandshakeData.UnknownSession(node.Name, peer.Value, nonce, node.Incarnation))),
     };
-
-    private bool IsStillValid(SessionRecord? session) => session?.Proof is { Hello: { } hello } proof
-        && by.Verify(peer, proof.HandshakeData.Hello(hello.Ping), hello.Proof!.Signature.Span);
 
     // With the same exchange key, a replayed hello would restore a session's keys without its replay counters.
     private void Forget(Predicate<SessionRecord> which)
@@ -123,10 +120,15 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
             Proof = new(ownKey, by.Sign(handshake.Welcome(ping, node.Incarnation, WireVersion, ownKey.Span))),
         };
 
+    private static bool IsRevoked(SessionRecord session) => session.Proof is { IsRevoked: true };
+
     private AgreedKeys? Find(ulong nonce) => sessions.Find(nonce)?.Proof;
 
     private AgreedKeys? Propose(HandshakeData handshake)
     {
+        // The new key is in use, so the sessions of the old key must not take up the room.
+        if (sessions.Any(IsRevoked))
+            Forget(IsRevoked);
         _own ??= by.BeginExchange();
         var key = _own.PublicKey;
         if (_own.Agree(handshake.Key.Span) is not { } secret)
@@ -149,4 +151,10 @@ internal sealed record AgreedKeys(HandshakeData HandshakeData, ReadOnlyMemory<by
 
     /// <summary>The latest hello whose signature was valid.</summary>
     public Hello? Hello { get; set; }
+
+    /// <summary>
+    /// Whether the peer's key has changed since. The session then carries nothing, but is kept for the reason that
+    /// <see cref="Outbound.OutboundHandshake.IsSuspended"/> gives.
+    /// </summary>
+    public bool IsRevoked { get; set; }
 }

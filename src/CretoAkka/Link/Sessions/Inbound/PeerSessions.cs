@@ -68,6 +68,8 @@ internal sealed class PeerSessions
 
     public bool IsActive(ulong nonce) => Active?.Nonce == nonce;
 
+    public bool Any(Predicate<SessionRecord> which) => _records.Exists(which);
+
     public bool HasEnded(ulong nonce) => _index.GetValueOrDefault((_provenName, nonce))?.State == SessionState.Ended;
 
     /// <summary>Returns a session that has not ended. Without keys, it may belong to another name.</summary>

@@ -21,7 +21,7 @@ internal sealed class SessionTable(int maxRemoved)
     private readonly ConcurrentDictionary<PeerId, Name> _names = [];
     private readonly LinkedList<PeerId> _removed = [];
 
-    /// <summary>Returns the sessions of a peer. They are forgotten if its key has changed in the meantime.</summary>
+    /// <summary>Returns the sessions of a peer. They carry nothing if its key has changed in the meantime.</summary>
     public PeerSessions Acquire(PeerId peer, NodeContext node)
     {
         lock (_lock)

@@ -13,6 +13,7 @@ internal sealed class OutboundHandshake : IDisposable
     private readonly HandshakeData _handshake;
     private Welcome? _welcome; // The answer from which the keys were derived.
     private long _keysVersion;
+    private bool _isSuspended;
 
     public OutboundHandshake(IPeerAuthenticator by, PeerId peer, NodeContext node, ulong nonce)
     {
@@ -28,10 +29,19 @@ internal sealed class OutboundHandshake : IDisposable
     public SessionKeys? Keys { get; private set; }
 
     /// <summary>
-    /// Whether the peer's key was removed. The session then carries nothing, but is kept: if the same key came back, a
-    /// new session would repeat the messages in flight.
+    /// Whether the key that proved the session was removed or replaced. The session then carries only pings, but is
+    /// kept: if the same key came back, a new session would repeat the messages in flight.
     /// </summary>
-    public bool IsSuspended => _by.KeysVersion != _keysVersion && !_by.Knows(_peer);
+    public bool IsSuspended
+    {
+        get
+        {
+            var version = _by.KeysVersion;
+            if (version != _keysVersion)
+                (_keysVersion, _isSuspended) = (version, _welcome is not null && !IsSigned(_welcome));
+            return _isSuspended;
+        }
+    }
 
     /// <summary>Adds this node's signature to a hello.</summary>
     public Hello Sign(Hello hello) =>
@@ -68,19 +78,16 @@ internal sealed class OutboundHandshake : IDisposable
     /// </summary>
     public bool Fits(Welcome m) => m.Proof!.Key.Span.SequenceEqual((_welcome?.Proof!.Key ?? default).Span);
 
-    /// <summary>Returns whether the key that proved the session was replaced since the last call.</summary>
-    public bool IsRevoked()
+    /// <summary>Lets a signed answer prove the open session again. A running process may change its key.</summary>
+    public void Renew(Welcome m)
     {
-        var version = _by.KeysVersion;
-        if (_welcome is null || version == _keysVersion || IsSuspended)
-            return false;
-        _keysVersion = version;
-        return !IsSigned(_welcome);
+        if (Fits(m))
+            (_welcome, _isSuspended) = (m, false);
     }
 
     /// <summary>Returns whether the authentication code of an acknowledgement is valid.</summary>
     public bool HasValidMac(AuthenticatedAcknowledged m) =>
-        Keys is { } keys && Mac.Verify(keys.Acknowledgements, m.Bytes);
+        !IsSuspended && Keys is { } keys && Mac.Verify(keys.Acknowledgements, m.Bytes);
 
     /// <inheritdoc/>
     public void Dispose() => _own.Dispose();

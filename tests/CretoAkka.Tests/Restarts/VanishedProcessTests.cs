@@ -1,0 +1,105 @@
+using static CretoAkka.Sessions.SessionProtocol;
+
+namespace CretoAkka.Tests.Restarts;
+
+/// <summary>Another process greets node a from the address of b, while a's connection to b stays open.</summary>
+public sealed class VanishedProcessTests : IDisposable
+{
+    private readonly VirtualNetwork _network = new() { Seed = 1 };
+
+    public VanishedProcessTests()
+    {
+        _network.Start("a");
+        _network.Start("b");
+        _network.Introduce();
+        _network.Pass(Seconds(3));
+    }
+
+    private IEnumerable<TimeSpan> Drops =>
+        _network.LogOf<VirtualTransport.ConnectionDropped>("a").Select(drop => drop.At);
+
+    public void Dispose() => _network.Dispose();
+
+    [Fact]
+    public void The_connection_is_dropped_once_if_the_old_process_does_not_answer_for_three_seconds()
+    {
+        _network.Wire("a", "b").IsCut = true;
+        _network.Pass(Seconds(20));
+        Assert.Empty(Drops);
+
+        var restartedAt = Restart();
+        _network.Pass(Seconds(20));
+
+        Assert.InRange(Assert.Single(Drops) - restartedAt, Seconds(3), Seconds(3.1));
+    }
+
+    [Fact]
+    public void A_restart_that_the_connection_survives_drops_nothing()
+    {
+        Restart();
+        _network.Pass(Seconds(20));
+
+        Assert.Empty(Drops);
+    }
+
+    [Fact]
+    public void A_connection_that_has_ended_is_not_checked()
+    {
+        _network.Nodes["b"].Kill();
+        _network.Pass(Seconds(1));
+        _network.Wire("a", "b").IsCut = true;
+
+        Restart();
+        _network.Pass(Seconds(20));
+
+        Assert.Empty(Drops);
+    }
+
+    [Fact]
+    public void A_copy_does_not_cost_the_real_peer_its_connection_even_if_that_peer_hangs_later()
+    {
+        _network.Wire("b", "a").Loses = message => message is Hello;
+        _network.Pass(Seconds(5), GreetAsCopy);
+
+        _network.Nodes["b"].IsPaused = true;
+        _network.Pass(Seconds(20), GreetAsCopy);
+
+        Assert.Empty(Drops);
+    }
+
+    [Fact]
+    public void A_peer_that_still_greets_keeps_its_connection_although_its_answers_are_late()
+    {
+        _network.Wire("a", "b").IsFrozen = true;
+
+        _network.Pass(Seconds(20), GreetAsCopy);
+
+        Assert.Empty(Drops);
+    }
+
+    [Fact]
+    public void A_pause_of_this_node_does_not_count_against_the_old_process()
+    {
+        _network.Nodes["b"].IsPaused = true;
+        _network.Pass(Seconds(1), GreetAsCopy);
+        _network.Nodes["a"].IsPaused = true;
+        _network.Pass(Seconds(20));
+
+        _network.Nodes["a"].IsPaused = _network.Nodes["b"].IsPaused = false;
+        _network.Pass(Seconds(20));
+
+        Assert.Empty(Drops);
+    }
+
+    private TimeSpan Restart()
+    {
+        _network.Start("b").Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
+        return _network.Now;
+    }
+
+    private void GreetAsCopy()
+    {
+        if (_network.Now.Milliseconds % 500 == 0)
+            _network.Tell("a", new Hello("b", Nonce: 7, Incarnation: 7, Ping: 1, WireVersion, WireVersion));
+    }
+}
