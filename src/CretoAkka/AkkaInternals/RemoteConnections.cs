@@ -13,7 +13,7 @@ internal static class RemoteConnections
     /// </remarks>
     public static void Drop(ExtendedActorSystem system, Address address)
     {
-        var name = WebUtility.UrlEncode($"://{address.System}@{address.Host}:{address.Port}-");
+        var name = WebUtility.UrlEncode($"://{address.HostPort()}-");
         var connections =
             from transports in LiveActor.ChildrenOf(system.SystemGuardian)
             where transports.Path.Name == "transports"

@@ -49,41 +49,39 @@ public sealed class WriteProperties
     private static Dictionary<string, List<Process>> Run(int seed, bool asks)
     {
         using var network = new VirtualNetwork { Seed = seed, Hocon = QuorumGroup.Members };
-        var (random, processes) = (new Random(seed), Others.ToDictionary(name => name, _ => new List<Process>()));
+        var (random, members) = (new Random(seed), Array.ConvertAll(Others, name => new Member(network, name)));
         var a = network.Start("a", replica: _ => Act.Echo);
         Array.ForEach(Others, name => a.Circuits.AddPeer(name, VirtualNode.AddressOf(name)));
-        Array.ForEach(Others[..^1], name => Start(name, 0));
+        Array.ForEach(members[..^1], member => member.Heal(write: 0));
         network.Wire("a", "b").IsCut = true;
         for (var write = 0; write < Writes; write++, network.Pass(Interval))
         {
             if (write % 20 == 10)
-                Disturb(Others[random.Next(Others.Length)], write);
+                members[random.Next(members.Length)].Disturb(random.Next(8), write);
             if (asks)
                 _ = a.Circuits.AskQuorum<int>(write, new() { Timeout = WritesInTimeout * Interval });
             else
                 Array.ForEach(Others, name => a.Circuits.GetActor(name).Tell(write, a.Received));
         }
-        Array.ForEach(Others, name => Heal(name, Writes));
+        Array.ForEach(members, member => member.Heal(Writes));
         network.Pass(Seconds(20));
-        return processes;
+        return members.ToDictionary(member => member.Name, member => member.Processes);
+    }
 
-        void Start(string name, int write)
-        {
-            var process = new Process(write, []);
-            processes[name].Add(process);
-            network.Start(name, replica: _ => Act.On((message, context) =>
-            {
-                process.Got.Add((int)message);
-                context.Sender.Tell(message);
-            }));
-            network.Introduce();
-        }
+    private sealed record Process(int StartedAt, List<int> Got);
 
-        void Disturb(string name, int write)
+    private sealed class Member(VirtualNetwork network, string name)
+    {
+        public string Name => name;
+
+        public List<Process> Processes { get; } = [];
+
+        private VirtualNode? Running => network.Nodes.GetValueOrDefault(name) is { IsDead: false } node ? node : null;
+
+        public void Disturb(int fault, int write)
         {
-            var fault = random.Next(8);
-            if (network.Nodes.GetValueOrDefault(name) is not { IsDead: false } node)
-                Start(name, write);
+            if (Running is not { } node)
+                Start(write);
             else if (fault == 0)
                 node.Kill();
             else if (fault == 1)
@@ -95,17 +93,27 @@ public sealed class WriteProperties
             else if (fault == 4)
                 network.Freeze(name);
             else
-                Heal(name, write);
+                Heal(write);
         }
 
-        void Heal(string name, int write)
+        public void Heal(int write)
         {
-            if (network.Nodes.GetValueOrDefault(name) is not { IsDead: false })
-                Start(name, write);
-            network.Nodes[name].IsPaused = network.Wire("a", name).IsCut = network.Wire(name, "a").IsCut = false;
+            (Running ?? Start(write)).IsPaused = false;
+            network.Wire("a", name).IsCut = network.Wire(name, "a").IsCut = false;
             network.Freeze(name, frozen: false);
         }
-    }
 
-    private sealed record Process(int StartedAt, List<int> Got);
+        private VirtualNode Start(int write)
+        {
+            var process = new Process(write, []);
+            Processes.Add(process);
+            var node = network.Start(name, replica: _ => Act.On((message, context) =>
+            {
+                process.Got.Add((int)message);
+                context.Sender.Tell(message);
+            }));
+            network.Introduce();
+            return node;
+        }
+    }
 }

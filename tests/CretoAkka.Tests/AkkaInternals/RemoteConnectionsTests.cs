@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Akka.Remote;
 using CretoAkka.Tests.Support;
 using RemoteTransport = CretoAkka.Transports.RemoteTransport;
