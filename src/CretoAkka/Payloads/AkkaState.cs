@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Reflection;
+using System.Reflection.Metadata;
 using System.Runtime.CompilerServices;
 using Newtonsoft.Json.Serialization;
 
@@ -7,7 +8,7 @@ namespace CretoAkka.Payloads;
 
 /// <summary>
 /// Finds the members that Akka's default serializer would write and set again, although their fields look like caches,
-/// and the getters that may show a private sequence. Thread-safe.
+/// and the getters that show a private sequence. Thread-safe.
 /// </summary>
 /// <remarks>
 /// A property is compared through its getter. Finding its field would need its IL, which a coverage tool changes.
@@ -41,13 +42,14 @@ internal static class AkkaState
         var skipped = StateFields.AllOf(type).Except(StateFields.SentOf(type)).ToList();
         if (skipped.Count == 0 || MemberTypes.IsOfRuntime(type) || ContractOf(type) is not { } contract)
             return [];
-        // A getter computes a cache again on the receiver, so comparing the getters tells state from caches.
-        var hidesSequence = skipped.Exists(field => IsSequence(field.FieldType) && !StateFields.IsMarkedIgnored(field));
+        // A getter computes a cache again on the receiver, so comparing the getter tells state from a cache.
+        var sequences = skipped.FindAll(field => IsSequence(field.FieldType) && !StateFields.IsMarkedIgnored(field));
         var members =
             from akka in contract.Properties
             where akka is { Ignored: false, Readable: true } && !StateFields.IsCacheType(akka.PropertyType!)
             from info in akka.DeclaringType!.GetMember(akka.UnderlyingName!, Declared)
-            where HasPrivateWriter(info) || (hidesSequence && IsSequence(akka.PropertyType!))
+            where HasPrivateWriter(info)
+                || (IsSequence(akka.PropertyType!) && sequences.Exists(one => Reads(info, one)))
                 || contract.CreatorParameters.GetClosestMatchProperty(akka.PropertyName!) is not null
             where StateFields.Behind(info) is { } field
                 ? skipped.Contains(field) && !StateFields.IsMarkedIgnored(field)
@@ -59,6 +61,28 @@ internal static class AkkaState
     // Private texts and bytes are mostly cached digests, and checking those would slow every send down.
     private static bool IsSequence(Type type) =>
         type.IsAssignableTo(typeof(IEnumerable)) && type != typeof(string) && type != typeof(byte[]);
+
+    // The token of a field in a generic type differs from its definition, so each candidate is resolved.
+    private static bool Reads(MemberInfo member, FieldInfo field)
+    {
+        var code = (member as PropertyInfo)?.GetMethod?.GetMethodBody()?.GetILAsByteArray() ?? [];
+        return Enumerable.Range(0, Math.Max(0, code.Length - sizeof(int)))
+            .Where(at => (ILOpCode)code[at] is ILOpCode.Ldfld or ILOpCode.Ldflda)
+            .Any(at => IsField(BitConverter.ToInt32(code, at + 1)));
+
+        bool IsField(int token)
+        {
+            try
+            {
+                return member.Module.ResolveField(token, member.DeclaringType!.GenericTypeArguments, null)
+                    ?.HasSameMetadataDefinitionAs(field) == true;
+            }
+            catch (ArgumentException)
+            {
+                return false; // These bytes were the operand of another instruction.
+            }
+        }
+    }
 
     // Akka calls private setters even without an attribute, unlike Newtonsoft's default contract.
     private static bool HasPrivateWriter(MemberInfo member) =>

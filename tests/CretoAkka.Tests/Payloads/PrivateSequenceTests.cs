@@ -5,6 +5,8 @@ namespace CretoAkka.Tests.Payloads;
 /// <summary>A sequence behind a private field or setter is state, unless the receiver computes it again.</summary>
 public sealed class PrivateSequenceTests : CodecTest
 {
+    protected override IEnumerable<Type> Known => base.Known.Append(typeof(OnDemand<int>));
+
     private static IEnumerable<int> Lazy => Enumerable.Range(1, 3).Where(one => one > 0);
 
     public static TheoryData<object, string> Refused => new()
@@ -12,6 +14,7 @@ public sealed class PrivateSequenceTests : CodecTest
         { new Loaded(Lazy.ToList()).Load([1]), "mark the field that it reads with [JsonInclude]" },
         { new Loaded(Lazy).Load(Lazy), "mark the field that it reads with [JsonInclude]" },
         { new Listed().Add(1), "mark the field that it reads with [JsonInclude]" },
+        { new OnDemand<int> { Items = { 1 } }, "mark the field that it reads with [JsonInclude]" },
         { new Selection(Lazy).Choose(2), "or mark it with [JsonInclude]" },
         { new Selection(Lazy).Mark(2), "or mark it with [JsonInclude]" },
     };
@@ -39,6 +42,32 @@ public sealed class PrivateSequenceTests : CodecTest
         Assert.Equal([1, 2], Pass(cached).Sorted);
         Assert.Equal([2], Pass(new Queried(Lazy)).Even);
         Assert.Empty(Pass(new Listed()).Items);
+    }
+
+    [Fact]
+    public void A_getter_that_does_not_read_the_private_field_is_not_run()
+    {
+        var indexed = new Indexed(Lazy);
+
+        Assert.True(Pass(indexed).Contains(3));
+    }
+
+    private sealed record Indexed(IEnumerable<int> Items)
+    {
+        private HashSet<int>? _index;
+
+        public IEnumerable<int> Odd => Items.Where(one => one % 2 == 1);
+
+        public IEnumerable<int> Endless => Enumerable.InfiniteSequence(0x7B7B7B7B, 1); // 0x7B also loads a field.
+
+        public bool Contains(int one) => (_index ??= [.. Items]).Contains(one);
+    }
+
+    private sealed record OnDemand<T>
+    {
+        private List<T>? _items;
+
+        public List<T> Items => _items ??= [];
     }
 
     private sealed record Loaded(IEnumerable<int> Other)
