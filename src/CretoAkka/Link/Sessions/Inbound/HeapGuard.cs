@@ -92,7 +92,12 @@ internal sealed class ProcessHeap : IHeap
 {
     public long UsedBytes => GC.GetTotalMemory(forceFullCollection: false);
 
-    public long MeasureLiveBytes() => GC.GetTotalMemory(forceFullCollection: true);
+    // An ordinary collection keeps the memory of small objects committed, and a large object then finds no room.
+    public long MeasureLiveBytes()
+    {
+        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+        return UsedBytes;
+    }
 
     public void StartCollection() => GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
 }
