@@ -117,6 +117,14 @@ public sealed class AnswerTimesTests
     }
 
     [Fact]
+    public void After_the_first_answer_the_patience_is_a_quarter_longer()
+    {
+        Answer(100);
+
+        Assert.Equal(Ms(125), _times.Forecast(_now).Patience);
+    }
+
+    [Fact]
     public void The_patience_settles_where_about_one_answer_in_twenty_is_late()
     {
         var (random, late) = (new Random(1), 0);

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using CretoAkka.Core.Circuits;
@@ -83,6 +84,8 @@ public sealed class AskQuorumTests : QuorumGroup
         Behaviours["b"] = Answer(0);
 
         Assert.Equal("acd", Quorum(new() { AgreeOn = vote => 1 / vote }));
+        Assert.Matches("threw a DivideByZero", Failure(All with { AgreeOn = vote => 1 / vote }).Reasons["b"]);
+        Assert.Matches("threw a NotSupported", Failure(All with { AgreeOn = _ => new Incomparable() }).Reasons["b"]);
     }
 
     [Fact]
@@ -126,7 +129,7 @@ public sealed class AskQuorumTests : QuorumGroup
         var reasons = Failure(All).Reasons;
 
         Assert.DoesNotContain("b", Asked);
-        Assert.Equal("it is quarantined", reasons["b"]);
+        Assert.Equal(("it is quarantined", "it was not asked"), (reasons["b"], reasons["c"]));
         Assert.StartsWith("it is no peer", reasons["f"], StringComparison.Ordinal);
     }
 
@@ -201,6 +204,25 @@ public sealed class AskQuorumTests : QuorumGroup
         source.Cancel();
 
         Assert.Equal(source.Token, Assert.Throws<TaskCanceledException>(() => End(call)).CancellationToken);
+    }
+
+    [Fact]
+    public void A_cancelled_call_stops_listening_after_the_request_timeout()
+    {
+        StartGroup(addsSelf: false);
+        Behaviours["a"] = context => context.Watch(context.Sender);
+        using var source = new CancellationTokenSource();
+        _ = A.Circuits.AskQuorum("request", All with { Timeout = TimeSpan.FromHours(1) }, source.Token);
+        Pass(1);
+        Behaviours["a"] = Answer();
+        Asked.Clear();
+
+        source.Cancel();
+
+        Pass(9.9);
+        Assert.Empty(Asked);
+        Pass(0.2);
+        Assert.Equal(["a"], Asked); // It has got Terminated.
     }
 
     [Theory]
@@ -300,5 +322,13 @@ public sealed class AskQuorumTests : QuorumGroup
     {
         var (request, options) = (new string('x', 3), new AskQuorumOptions<int> { Timeout = Ms(200) });
         return [new(request), new(options), new(A.Circuits.AskQuorum(request, options, token))];
+    }
+
+    private sealed record Incomparable
+    {
+        [SuppressMessage("Design", "CA1065", Justification = "It stands for a faulty key.")]
+        public bool Equals(Incomparable? other) => throw new NotSupportedException();
+
+        public override int GetHashCode() => 0;
     }
 }

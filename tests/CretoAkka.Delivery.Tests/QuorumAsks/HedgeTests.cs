@@ -91,6 +91,24 @@ public sealed class HedgeTests : QuorumGroup
         Assert.Contains("d", Asked);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_quick_failure_does_not_make_a_slow_peer_the_best_alternative(bool isOfOtherType)
+    {
+        Behaviours["b"] = AnswerAfter(800);
+        Read(1);
+        Pass(1.5);
+        _ = Begin();
+        Pass(0.9);
+        Behaviours["b"] = Answer(isOfOtherType ? "what?" : new Status.Failure(new IOException()));
+
+        for (var i = 0; i < 10; i++)
+            Quorum();
+
+        Assert.Equal(["c", "b"], A.Circuits.SelectAlternatives("a", ["b", "c"]));
+    }
+
     [Fact]
     public void The_best_alternative_is_not_a_near_peer_whose_actor_answers_slowly()
     {
