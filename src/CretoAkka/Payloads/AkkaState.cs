@@ -1,6 +1,5 @@
 using System.Collections;
 using System.Reflection;
-using System.Reflection.Metadata;
 using System.Runtime.CompilerServices;
 using Newtonsoft.Json.Serialization;
 
@@ -11,7 +10,7 @@ namespace CretoAkka.Payloads;
 /// and the getters that show a private sequence. Thread-safe.
 /// </summary>
 /// <remarks>
-/// A property is compared through its getter. Finding its field would need its IL, which a coverage tool changes.
+/// A property is compared through its getter. A proof from its IL would fail under a coverage tool.
 /// </remarks>
 internal static class AkkaState
 {
@@ -49,7 +48,7 @@ internal static class AkkaState
             where akka is { Ignored: false, Readable: true } && !StateFields.IsCacheType(akka.PropertyType!)
             from info in akka.DeclaringType!.GetMember(akka.UnderlyingName!, Declared)
             where HasPrivateWriter(info)
-                || (IsSequence(akka.PropertyType!) && sequences.Exists(one => Reads(info, one)))
+                || (IsSequence(akka.PropertyType!) && FieldReads.Any(type, info, sequences))
                 || contract.CreatorParameters.GetClosestMatchProperty(akka.PropertyName!) is not null
             where StateFields.Behind(info) is { } field
                 ? skipped.Contains(field) && !StateFields.IsMarkedIgnored(field)
@@ -61,28 +60,6 @@ internal static class AkkaState
     // Private texts and bytes are mostly cached digests, and checking those would slow every send down.
     private static bool IsSequence(Type type) =>
         type.IsAssignableTo(typeof(IEnumerable)) && type != typeof(string) && type != typeof(byte[]);
-
-    // The token of a field in a generic type differs from its definition, so each candidate is resolved.
-    private static bool Reads(MemberInfo member, FieldInfo field)
-    {
-        var code = (member as PropertyInfo)?.GetMethod?.GetMethodBody()?.GetILAsByteArray() ?? [];
-        return Enumerable.Range(0, Math.Max(0, code.Length - sizeof(int)))
-            .Where(at => (ILOpCode)code[at] is ILOpCode.Ldfld or ILOpCode.Ldflda)
-            .Any(at => IsField(BitConverter.ToInt32(code, at + 1)));
-
-        bool IsField(int token)
-        {
-            try
-            {
-                return member.Module.ResolveField(token, member.DeclaringType!.GenericTypeArguments, null)
-                    ?.HasSameMetadataDefinitionAs(field) == true;
-            }
-            catch (ArgumentException)
-            {
-                return false; // These bytes were the operand of another instruction.
-            }
-        }
-    }
 
     // Akka calls private setters even without an attribute, unlike Newtonsoft's default contract.
     private static bool HasPrivateWriter(MemberInfo member) =>

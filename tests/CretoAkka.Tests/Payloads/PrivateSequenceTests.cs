@@ -5,7 +5,7 @@ namespace CretoAkka.Tests.Payloads;
 /// <summary>A sequence behind a private field or setter is state, unless the receiver computes it again.</summary>
 public sealed class PrivateSequenceTests : CodecTest
 {
-    protected override IEnumerable<Type> Known => base.Known.Append(typeof(OnDemand<int>));
+    protected override IEnumerable<Type> Known => [.. base.Known, typeof(OnDemand<int>), typeof(Iterated<int>)];
 
     private static IEnumerable<int> Lazy => Enumerable.Range(1, 3).Where(one => one > 0);
 
@@ -15,6 +15,9 @@ public sealed class PrivateSequenceTests : CodecTest
         { new Loaded(Lazy).Load(Lazy), "mark the field that it reads with [JsonInclude]" },
         { new Listed().Add(1), "mark the field that it reads with [JsonInclude]" },
         { new OnDemand<int> { Items = { 1 } }, "mark the field that it reads with [JsonInclude]" },
+        { new Iterated<int>().Add(1), "mark the field that it reads with [JsonInclude]" },
+        { new Filtered([1, 2]).Add(1), "mark the field that it reads with [JsonInclude]" },
+        { new Derived().Add(1), "mark the field that it reads with [JsonInclude]" },
         { new Selection(Lazy).Choose(2), "or mark it with [JsonInclude]" },
         { new Selection(Lazy).Mark(2), "or mark it with [JsonInclude]" },
     };
@@ -58,7 +61,7 @@ public sealed class PrivateSequenceTests : CodecTest
 
         public IEnumerable<int> Odd => Items.Where(one => one % 2 == 1);
 
-        public IEnumerable<int> Endless => Enumerable.InfiniteSequence(0x7B7B7B7B, 1); // 0x7B also loads a field.
+        public IEnumerable<int> Endless => Enumerable.InfiniteSequence(0x04FFFFFF, 1); // That looks like a token.
 
         public bool Contains(int one) => (_index ??= [.. Items]).Contains(one);
     }
@@ -68,6 +71,39 @@ public sealed class PrivateSequenceTests : CodecTest
         private List<T>? _items;
 
         public List<T> Items => _items ??= [];
+    }
+
+    private abstract record Hiding<T>
+    {
+        private List<T> _items = [];
+
+        protected IEnumerable<T> Inner => _items;
+
+        public Hiding<T> Add(T item) => this with { _items = [item] };
+    }
+
+    private sealed record Iterated<T> : Hiding<T>
+    {
+        public IEnumerable<T> Items
+        {
+            get
+            {
+                foreach (var item in Inner)
+                    yield return item;
+            }
+        }
+    }
+
+    private sealed record Filtered(int[] All) : Hiding<int>
+    {
+        public int[] Items => [.. All.Where(one => Inner.Contains(one))];
+    }
+
+    private sealed record Derived : Hiding<int>
+    {
+        public List<int> Items => Copy(times: 2);
+
+        private List<int> Copy(int times) => times == 0 ? [] : [.. Inner, .. Copy(times - 1)];
     }
 
     private sealed record Loaded(IEnumerable<int> Other)

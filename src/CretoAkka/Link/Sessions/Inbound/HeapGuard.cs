@@ -49,6 +49,8 @@ internal sealed class HeapGuard(long size, IHeap? heap)
     public bool TryEnter(TimeSpan now, bool isLastTry = false)
     {
         _reading.Enter();
+        if (isLastTry)
+            heap?.MeasureLiveBytes(); // The memory of a backlog that has just gone may not be free yet.
         if (isLastTry || now >= _shortage.Until || heap is null || heap.UsedBytes < _shortage.UsedBytes)
             return true;
         _reading.Exit();
