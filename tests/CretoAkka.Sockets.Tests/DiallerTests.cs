@@ -60,24 +60,27 @@ public sealed class DiallerTests(Certificates certificates) : TransportTest(cert
 
     private static int PortOf(Socket listener) => ((IPEndPoint)listener.LocalEndPoint!).Port;
 
-    [Fact]
-    public async Task A_buffer_size_that_the_system_refuses_stops_nothing_and_is_logged_once()
+    [Theory]
+    [InlineData("send-buffer-size")]
+    [InlineData("receive-buffer-size")]
+    public async Task A_buffer_size_that_the_system_refuses_stops_nothing_and_is_logged_once(string key)
     {
         var system = CreateSystem();
         var warnings = new Recorder(system, typeof(Akka.Event.Warning));
         var settings = new TransportSettings(
-            Config.Empty, "hostname = 127.0.0.1, port = 0, send-buffer-size = 30000000b");
+            Config.Empty, $"hostname = 127.0.0.1, port = 0, {key} = 30000000b");
         var sockets = new SocketFactory(settings, new TransportLog(system.Log, Time).BufferIsRefused)
         {
             SetSize = (_, _, _) => throw new SocketException((int)SocketError.NoBufferSpaceAvailable), // As macOS does.
         };
 
         using var listener = await sockets.ListenAsync(default);
+        Assert.Single(warnings.Messages);
         using var caller = await sockets.ConnectAsync(
             IPAddress.Loopback, ((IPEndPoint)listener.LocalEndPoint!).Port, default);
 
         Assert.True(caller.Connected);
-        Assert.Contains("send-buffer-size has no effect", Assert.Single(warnings.Messages), StringComparison.Ordinal);
+        Assert.Contains($"{key} has no effect", Assert.Single(warnings.Messages), StringComparison.Ordinal);
     }
 
     private static SocketFactory Sockets(Task<IPAddress[]> answer, string settings = "") =>
