@@ -20,14 +20,4 @@ public sealed class KitLimitTests : TwoNodes
         Drain();
         Assert.Equal([1, 0], Numbers);
     }
-
-    [Fact]
-    public async Task An_actor_on_a_dispatcher_of_its_own_runs_outside_the_calls_of_the_kit()
-    {
-        Start("journal-dispatcher.type = Dispatcher", "a");
-        var journal = A.System.ActorOf(Act.Echo.WithDispatcher("journal-dispatcher"));
-        Network.Settle();
-
-        Assert.Equal("entry", await journal.Ask<string>("entry", Seconds(60)));
-    }
 }

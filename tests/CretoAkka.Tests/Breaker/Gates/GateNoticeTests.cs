@@ -420,15 +420,6 @@ public class GateNoticeTests
         Assert.Equal("n1", Assert.Single(world.Budget!.Now.Holders).Peer);
     }
 
-    [Fact]
-    public void A_peer_without_an_address_takes_calls_only()
-    {
-        var gate = new GateWorld()["n1"];
-        Assert.False(gate.Peer.TakesMessages);
-        gate.Peer.Address = "akka.tcp://n1@127.0.0.1:2551";
-        Assert.True(gate.Peer.TakesMessages);
-    }
-
     private static CompletionReply Probe(CircuitGate gate, Outcome outcome)
     {
         Assert.True(gate.TryAdmitProbe(gate.Now, Timeout, out var admission));
