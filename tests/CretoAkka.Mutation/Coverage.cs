@@ -22,7 +22,7 @@ internal static class Coverage
             if (await pool.RunAsync(test.Project, test.Name, mutant: null, Limit) is { } passed)
                 tests.Add(passed);
             else
-                Log.Write($"{test.Name} fails without a mutant, and is left out.");
+                Log.Write($"{test.Name} fails without a mutant, and is left out. {pool.LastFailure}");
         });
         return [.. tests.OrderBy(test => test.Name, StringComparer.Ordinal)];
     }

@@ -13,6 +13,9 @@ internal sealed class HostPool(Workspace workspace) : IDisposable
 
     private readonly Dictionary<string, (Process Process, string[] Tests)> _hosts = new(StringComparer.Ordinal);
 
+    /// <summary>Why the last test has not passed.</summary>
+    public string LastFailure { get; private set; } = "";
+
     /// <summary>Handles some items on all processors, with a pool for each.</summary>
     public static Task ForEachAsync<T>(Workspace workspace, IEnumerable<T> items, Func<HostPool, T, Task> handle)
     {
@@ -35,17 +38,20 @@ internal sealed class HostPool(Workspace workspace) : IDisposable
         {
             await host.StandardInput.WriteLineAsync($"{test}\t{mutant?.Key}");
             if ((await host.StandardOutput.ReadLineAsync().WaitAsync(limit))?.Split('\t')
-                is [var hasPassed, var seconds, .. var keys])
+                is [var hasPassed, var detail, .. var keys])
             {
-                var duration = TimeSpan.FromSeconds(double.Parse(seconds, CultureInfo.InvariantCulture));
-                var covered = keys.ToHashSet(StringComparer.Ordinal);
-                return bool.Parse(hasPassed) ? new(project, test, duration, covered) : null;
+                LastFailure = detail;
+                if (!bool.Parse(hasPassed))
+                    return null;
+                var duration = TimeSpan.FromSeconds(double.Parse(detail, CultureInfo.InvariantCulture));
+                return new(project, test, duration, keys.ToHashSet(StringComparer.Ordinal));
             }
         }
         catch (Exception e) when (e is TimeoutException or IOException)
         {
-            // The test hangs, or has ended its process.
+            // The host is stopped below.
         }
+        LastFailure = "It hangs, or has ended its process.";
         Stop(project);
         return null;
     }

@@ -9,7 +9,7 @@ namespace CretoAkka.Mutation;
 /// <summary>The child process that runs the quick tests of one project, with any mutant switched on.</summary>
 /// <remarks>
 /// Its first line lists the tests. It then reads lines with a test and a mutant's key, and answers each with whether
-/// the test has passed, its seconds, and without a mutant the keys that it has covered. Tabs separate the values.
+/// the test has passed. Its seconds and the keys that it has covered follow, or its failure. Tabs separate the values.
 /// </remarks>
 internal sealed class TestHost : Xunit.LongLivedMarshalByRefObject, IMessageSink, IDisposable
 {
@@ -19,7 +19,7 @@ internal sealed class TestHost : Xunit.LongLivedMarshalByRefObject, IMessageSink
 
     private readonly List<ITestCase> _tests = [];
     private readonly SemaphoreSlim _finished = new(0);
-    private volatile bool _hasFailed;
+    private volatile string? _failure;
 
     public static int Serve(string project, string[] libraries)
     {
@@ -39,12 +39,14 @@ internal sealed class TestHost : Xunit.LongLivedMarshalByRefObject, IMessageSink
         {
             switches.ForEach(one => one.Set(key));
             var started = Stopwatch.GetTimestamp();
-            host._hasFailed = false;
+            host._failure = null;
             executor.RunTests(tests[name], host, new Options());
             host._finished.Wait();
             var seconds = Stopwatch.GetElapsedTime(started).TotalSeconds.ToString(CultureInfo.InvariantCulture);
-            var covered = switches.SelectMany(one => one.Covered());
-            answers.WriteLine(string.Join('\t', [$"{!host._hasFailed}", seconds, .. covered]));
+            var covered = switches.SelectMany(one => one.Covered()).ToList();
+            answers.WriteLine(host._failure is { } failure
+                ? $"{false}\t{failure.ReplaceLineEndings(" ")}"
+                : string.Join('\t', [$"{true}", seconds, .. covered]));
         }
         return 0;
     }
@@ -53,8 +55,8 @@ internal sealed class TestHost : Xunit.LongLivedMarshalByRefObject, IMessageSink
     {
         if (message is ITestCaseDiscoveryMessage found)
             _tests.Add(found.TestCase);
-        else if (message is IFailureInformation)
-            _hasFailed = true;
+        else if (message is IFailureInformation failure)
+            _failure = $"{ExceptionUtility.CombineMessages(failure)} {ExceptionUtility.CombineStackTraces(failure)}";
         else if (message is IDiscoveryCompleteMessage or ITestAssemblyFinished)
             _finished.Release();
         return true;
