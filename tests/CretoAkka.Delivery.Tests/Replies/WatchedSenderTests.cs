@@ -64,6 +64,19 @@ public sealed class WatchedSenderTests : TwoNodes
         Assert.Equal([Ended, Ended], _seen);
     }
 
+    [Fact]
+    public void The_watch_on_a_client_ends_when_its_next_process_sends_anything()
+    {
+        Subscribe("client");
+        A.Kill();
+
+        Network.Start("a").Circuits.AddPeer("b", VirtualNode.AddressOf("b"));
+        Tell("hello", A.Replica);
+        Pass(20);
+
+        Assert.Equal([Ended], _seen);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -31,6 +31,37 @@ public sealed class CoordinatedFlushTests
         Assert.Equal((flushes, warnings), await RunAsync(hocon, Ms(milliseconds), isShutdownCreatedFirst: true));
     }
 
+    [Theory]
+    [InlineData("actor-system-terminate.depends-on = [close]", "close flush")]
+    [InlineData("actor-system-terminate.depends-on = [close], close.depends-on = [creto-flush]", "flush close")]
+    public async Task The_flush_follows_the_phases_of_the_application_unless_one_depends_on_it(
+        string phases, string order)
+    {
+        using var system = ActorSystem.Create("a", CretoConfiguration.Reference.WithText($$"""
+            {{VirtualNode.Quiet}}
+            {{KeepsSystem}}
+            akka.actor.provider = local
+            {{AkkaDefaults.Phases}} { close.timeout = 1h, {{phases}} }
+            """, "test").ToConfig());
+        List<string> ran = [];
+        var supervisor = system.ActorOf(actor => actor.Receive<ShutdownFlush.Begin>((_, context) =>
+        {
+            ran.Add("flush");
+            context.Sender.Tell(ShutdownFlush.Done.Instance);
+        }));
+        ShutdownFlush.Register((ExtendedActorSystem)system, supervisor, Await.Limit, system.Log);
+        var shutdown = CoordinatedShutdown.Get(system);
+        shutdown.AddTask("close", "store", () =>
+        {
+            ran.Add("close");
+            return Task.FromResult(Akka.Done.Instance);
+        });
+
+        await shutdown.Run(CoordinatedShutdown.UnknownReason.Instance).WaitAsync(Await.Limit);
+
+        Assert.Equal(order, string.Join(' ', ran));
+    }
+
     private static async Task<(string Flushes, int Warnings)> RunAsync(
         string hocon, TimeSpan timeout, bool isShutdownCreatedFirst)
     {

@@ -61,13 +61,18 @@ public sealed class StopStageTests : IDisposable
     }
 
     [Fact]
-    public void A_group_router_that_has_stopped_does_not_delay_the_stop()
+    public void A_group_router_that_stops_instead_of_answering_does_not_delay_the_stop()
     {
         var router = A.System.ActorOf(Props.Empty.WithRouter(new RoundRobinGroup("/user/replica")));
         _network.Settle();
-        A.System.Stop(router);
+        ((IInternalActorRef)router).Suspend();
+        var done = AwaitMailbox(router, followsWork: true);
+        Assert.Empty(done.Messages);
 
-        Assert.Single(AwaitMailbox(router, followsWork: true).Messages);
+        A.System.Stop(router);
+        _network.Pass(Seconds(0.1));
+
+        Assert.Single(done.Messages);
     }
 
     [Fact]
@@ -139,8 +144,25 @@ public sealed class StopStageTests : IDisposable
 
         Flush(Seconds(20), isLast: false);
 
-        Assert.Equal(0, A.Circuits.GetMessages("b").Ledger.Pending);
-        Assert.DoesNotContain(A.Warnings, line => line.Contains("dropped", StringComparison.Ordinal));
+        var ledger = A.Circuits.GetMessages("b").Ledger;
+        Assert.Equal((0, 0), (ledger.Pending, ledger.ShutDown));
+    }
+
+    [Fact]
+    public void The_stop_waits_while_a_backlog_leaves_for_a_peer_without_a_session()
+    {
+        _network.Start("a", hocon: "creto.circuit-breaker { peers.b.session = off, fallback.drain-rate = 100 }");
+        _network.Start("b");
+        _network.Introduce();
+        A.Circuits.ForceOpen("b");
+        for (var i = 0; i < 400; i++)
+            A.Circuits.Send("b", i);
+        _network.Settle();
+        A.Circuits.Reset("b");
+
+        Assert.InRange(Flush(Seconds(20), isLast: false), Seconds(3), Seconds(5));
+
+        Assert.Equal(400, A.Circuits.GetMessages("b").Ledger.Delivered);
     }
 
     [Fact]
