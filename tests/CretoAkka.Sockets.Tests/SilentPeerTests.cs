@@ -1,5 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Event;
 
 namespace CretoAkka.Sockets.Tests;
 
@@ -36,6 +39,63 @@ public sealed class SilentPeerTests(Certificates certificates) : TransportTest(c
         forgotten.Dispose();
     }
 
+    // Each check gives TCP's failed attempts before a trial connection and after it. A dash is a trial that fails.
+    [Theory]
+    [InlineData("3/3 3/3 4/4 5/5", 15, 4)]
+    [InlineData("3/3 3/3 4/4 5/5", 14, 0)]
+    [InlineData("3/- 5/- 9/- 15/-", 900, 0)]
+    [InlineData("8/- 9/9 10/10 0/-", 900, 0)]
+    [InlineData("3/3 4/4 5/- 6/6 7/7 8/8", 15, 6)]
+    [InlineData("3/3 4/4 5/0 3/3 4/4 5/5", 15, 6)]
+    [InlineData("3/4 5/6 6/6", 15, 3)]
+    public void A_connection_is_forgotten_if_two_more_attempts_fail_while_all_trials_connect(
+        string checks, uint silentSeconds, int decisive)
+    {
+        var evidence = new StallEvidence(Seconds(15));
+
+        var verdicts = checks.Split(' ').Select(check => check.Split('/'))
+            .Select(check => evidence.Add(InfoOf(check[0]), InfoOf(check[1])));
+
+        Assert.Equal(decisive, verdicts.ToList().IndexOf(true) + 1);
+
+        TcpInfo InfoOf(string attempts) => attempts == "-"
+            ? default
+            : new() { Retransmits = byte.Parse(attempts, null), MillisecondsSinceAck = silentSeconds * 1000 };
+    }
+
+    [LinuxTheory]
+    [InlineData(2_000)]
+    public async Task The_watch_shortens_the_pauses_until_an_outage_is_over(int pause)
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        using var near = new TcpClient("127.0.0.1", ((IPEndPoint)listener.LocalEndpoint).Port);
+        using var far = await listener.AcceptSocketAsync();
+        using var ended = new CancellationTokenSource();
+        var (settings, peer) = (new TransportSettings(Config.Empty, "port = 0"), Address.AllSystems);
+        var watch = new StallWatch(
+                near.Client, new(new(settings), Time), settings, Time, new(NoLogger.Instance, Time))
+            .RunAsync(new(peer, peer, near.GetStream(), near.GetStream(), settings), isDialled: false, ended.Token);
+        var usual = Option(near.Client, ResendPauses.MaxPauseOption);
+
+        PacketFilter.DropAll(far);
+        await near.Client.SendAsync(new byte[10]);
+        await AwaitPauseAsync(usual is null ? null : pause);
+        PacketFilter.Remove(far);
+        await AwaitPauseAsync(usual);
+
+        await ended.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => watch);
+
+        Task AwaitPauseAsync(int? expected) => Await.ThatAsync(
+            () =>
+            {
+                Time.Advance(Seconds(1));
+                return Option(near.Client, ResendPauses.MaxPauseOption) == expected;
+            },
+            $"the longest pause is {expected} ms");
+    }
+
     [LinuxTheory]
     [InlineData(2_000, 900_000)]
     public void Pauses_are_short_only_during_a_stall_and_the_connection_still_lasts(int pause, int givesUpAfter)
@@ -51,16 +111,7 @@ public sealed class SilentPeerTests(Certificates certificates) : TransportTest(c
         Assert.Equal(usual, Read());
 
         (int? Pause, int? GivesUpAfter) Read() =>
-            (Option(ResendPauses.MaxPauseOption), Option(ResendPauses.UserTimeoutOption));
-
-        // Null on a kernel that lacks the option.
-        int? Option(int name)
-        {
-            var value = new byte[sizeof(int)];
-            return Record.Exception(() => socket.GetRawSocketOption((int)ProtocolType.Tcp, name, value)) is null
-                ? BitConverter.ToInt32(value)
-                : null;
-        }
+            (Option(socket, ResendPauses.MaxPauseOption), Option(socket, ResendPauses.UserTimeoutOption));
     }
 
     [LinuxTheory]
@@ -89,6 +140,15 @@ public sealed class SilentPeerTests(Certificates certificates) : TransportTest(c
         var info = new TcpInfo { Retransmits = resent, Probes = probes, MillisecondsSinceAck = age };
 
         Assert.Equal(counts, info.IsUnacknowledgedFor(Seconds(15)));
+    }
+
+    // Null on a kernel that lacks the option.
+    private static int? Option(Socket socket, int name)
+    {
+        var value = new byte[sizeof(int)];
+        return Record.Exception(() => socket.GetRawSocketOption((int)ProtocolType.Tcp, name, value)) is null
+            ? BitConverter.ToInt32(value)
+            : null;
     }
 
     private static async Task<(ConnectionEnd Near, Socket Far)> DialAsync(BareTransport node, TcpListener listener)
