@@ -10,7 +10,10 @@ public sealed class RenamedClientTests : TwoNodes
 
     public RenamedClientTests()
     {
-        Network.Start("a", replica: _ => Act.On((_, context) => _sender = context.Sender));
+        Network.Start(
+            "a",
+            hocon: "creto.quorum.retain-record = 1m",
+            replica: _ => Act.On((_, context) => _sender = context.Sender));
         Network.Start("b").Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
         B.Circuits.GetActor("a").Tell("join", B.Replica);
         Pass(1);
@@ -33,6 +36,23 @@ public sealed class RenamedClientTests : TwoNodes
         Assert.Equal(Enumerable.Range(0, sent), Numbers);
     }
 
+    [Fact]
+    public void The_order_holds_while_a_nearer_client_is_renamed_too()
+    {
+        var (sender, sent) = (_sender, 0);
+        Network.Start("c").Circuits.AddPeer("a", VirtualNode.AddressOf("a"));
+        Network.Nodes["c"].Circuits.GetActor("a").Tell("join", Network.Nodes["c"].Replica);
+        SetRoundTrip(0.2);
+        Pass(1, () => sender.Tell(sent++));
+
+        A.Circuits.AddPeer("worker", VirtualNode.AddressOf("b"));
+        A.Circuits.AddPeer("other", VirtualNode.AddressOf("c"));
+        Pass(2, () => (sent % 2 == 0 ? A.Circuits.GetActor("worker") : sender).Tell(sent++));
+        Pass(3);
+
+        Assert.Equal(Enumerable.Range(0, sent), Numbers);
+    }
+
     [Theory]
     [InlineData("c")]
     [InlineData("gone")]
@@ -49,7 +69,7 @@ public sealed class RenamedClientTests : TwoNodes
     }
 
     [Fact]
-    public void Another_process_at_the_address_does_not_get_the_replies()
+    public void Another_process_at_the_address_gets_no_replies_and_lets_the_client_be_forgotten()
     {
         Network.Start("b", hocon: "creto.node = worker");
 
@@ -61,5 +81,6 @@ public sealed class RenamedClientTests : TwoNodes
         Pass(3);
 
         Assert.Equal([2], Numbers);
+        Network.PassUntil(() => A.Circuits.FindPeer("b") is null, Seconds(120));
     }
 }

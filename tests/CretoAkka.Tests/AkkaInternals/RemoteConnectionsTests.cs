@@ -14,7 +14,10 @@ public sealed class RemoteConnectionsTests : RemoteNetworkTest
     [InlineData(DotNetty)]
     public void Dropping_a_connection_leaves_the_opposite_one_and_those_to_other_nodes(string transport)
     {
-        var hocon = $"{transport}\nakka.remote {{ use-passive-connections = off, log-remote-lifecycle-events = on }}";
+        var hocon = $$"""
+            {{transport}}
+            akka { loglevel = WARNING, remote { use-passive-connections = off, log-remote-lifecycle-events = on } }
+            """;
         var (a, b, c) = (Node("a", more: hocon), Node("b", more: hocon), Node("c", more: hocon));
         var (atA, atB, atC) =
             (CreateTestProbe(a, "target"), CreateTestProbe(b, "target"), CreateTestProbe(c, "target"));
@@ -23,11 +26,13 @@ public sealed class RemoteConnectionsTests : RemoteNetworkTest
             from.System.ActorSelection(to.AddressOf("target")).Tell("before");
             probe.ExpectMsg("before", Await.Limit);
         }
-        var ends = new RecordingRef(a.System);
+        var (ends, log) = (new RecordingRef(a.System), new RecordingRef(a.System));
         a.System.EventStream.Subscribe(ends, typeof(DisassociatedEvent));
+        a.System.EventStream.Subscribe(log, typeof(Akka.Event.Warning));
 
         new RemoteTransport(a.System, b.AddressOf("target"), "creto").DropConnection();
 
+        Assert.Single(log.Messages, line => $"{line}".Contains($"{b.Address}, because", StringComparison.Ordinal));
         AwaitCondition(() => ends.Messages.Count > 0, Await.Limit, PollInterval);
         AwaitCondition(
             () =>

@@ -51,8 +51,8 @@ internal sealed class Successions(IEnumerable<Peer> peers)
         var clients = peers.Where(other => IsClientOf(other, incarnation)).ToList();
         lock (_lock)
         {
-            foreach (var other in peers.Where(other => other.Successor == peer && _busy.ContainsKey(other)))
-                other.Successor = clients.Contains(other) ? peer : null;
+            foreach (var other in _busy.Keys.Where(other => other.Successor == peer).Except(clients))
+                other.Successor = null;
             Begin(peer, clients);
         }
         var busy = clients.Where(_busy.ContainsKey).ToList();

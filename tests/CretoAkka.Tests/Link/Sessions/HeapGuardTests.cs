@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using CretoAkka.Sessions.Inbound;
 
 namespace CretoAkka.Tests.Sessions;
@@ -61,6 +62,19 @@ public sealed class HeapGuardTests
 
         Assert.Null(setup.Heap);
         Assert.IsType<ProcessHeap>(new PeerCircuitsSetup().Heap);
+    }
+
+    [Fact]
+    public void Measuring_the_real_heap_collects_its_garbage_first()
+    {
+        var garbage = CreateGarbage();
+
+        Assert.InRange(new ProcessHeap().MeasureLiveBytes(), 1, long.MaxValue);
+
+        Assert.False(garbage.IsAlive);
+
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        static WeakReference CreateGarbage() => new(new byte[1_000_000]);
     }
 
     private sealed class Heap : IHeap
