@@ -139,8 +139,8 @@ public sealed record PeerSettings
     public required CircuitPolicy Circuit { get; init; }
 
     /// <summary>
-    /// How long a call may take, unless the adaptive timeout is longer or <c>shortens-calls</c> is on. Key
-    /// <c>request-timeout</c>.
+    /// How long a call may take. Below 10 s it is a hard limit, unless the base timeout is set. Otherwise a call gets
+    /// the adaptive timeout if that is longer. Key <c>request-timeout</c>.
     /// </summary>
     public required TimeSpan RequestTimeout { get; init; }
 

@@ -35,13 +35,43 @@ public sealed class RequestTimeoutTests : CallingNode
         AssertHangEndsAfter(10, "request-timeout", new() { Kind = kind });
     }
 
-    [Fact]
-    public void A_call_gets_the_adaptive_timeout_if_that_is_longer()
+    [Theory]
+    [InlineData("", 6)]
+    [InlineData("request-timeout = 1s, adaptive-timeout.base-timeout = 10s", 2)]
+    public void A_call_gets_the_adaptive_timeout_if_that_is_longer(string settings, double latency)
     {
-        Start("creto.circuit-breaker.request-timeout = 1s", "a");
-        Answer(20, seconds: 2);
+        Start($"creto.circuit-breaker {{ {settings} }}", "a");
+        Answer(20, latency);
 
-        AssertHangEndsAfter(4, "the recent latencies");
+        AssertHangEndsAfter(2 * latency, "the recent latencies");
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData(Shortens)]
+    public void A_lowered_request_timeout_limits_the_first_calls_and_the_probes_of_a_long_hang(string hocon)
+    {
+        Start($"{hocon}creto.circuit-breaker {{ request-timeout = 2s, timeout = 1s }}", "a");
+
+        for (var call = 0; call < 30; call++, Pass(1.1))
+            AssertHangEndsAfter(2, "request-timeout");
+
+        Assert.Equal(Seconds(2), A.Circuits.FindPeer("b")!.NextCallTimeout);
+        Answer(30, seconds: 1.5);
+        Assert.Equal(CircuitState.Closed, State);
+        AssertHangEndsAfter(2, "request-timeout");
+        AssertHangEndsAfter(20, "CallOptions.Timeout", new() { Timeout = Seconds(20) });
+    }
+
+    [Theory]
+    [InlineData("auto", 2, "request-timeout")]
+    [InlineData("5s", 5, "base-timeout")]
+    [InlineData("10s", 10, "base-timeout")]
+    public void The_base_timeout_lengthens_a_call_only_if_it_is_set(string written, double seconds, string decidedBy)
+    {
+        Start($"creto.circuit-breaker {{ request-timeout = 2s, adaptive-timeout.base-timeout = {written} }}", "a");
+
+        AssertHangEndsAfter(seconds, decidedBy);
     }
 
     [Theory]

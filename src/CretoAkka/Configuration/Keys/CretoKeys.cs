@@ -174,6 +174,7 @@ internal static class PeerKeys
     public static readonly SettingKey<PeerDraft> SlowWindow = Key("slow-calls.window", Ranges.Samples,
         d => d.Slow.Rate.Capacity, (d, v) => d.With(d.Slow with { Rate = d.Slow.Rate with { Capacity = v } }));
 
+    /// <summary>The base timeout in force, which must lie between the minimum and the maximum.</summary>
     public static readonly SettingKey<PeerDraft> BaseTimeout = Key("adaptive-timeout.base-timeout", Ranges.Time,
         d => d.Adaptive.BaseTimeout, (d, v) => d.With(d.Adaptive with { BaseTimeout = v }));
 
@@ -231,7 +232,8 @@ internal static class PeerKeys
         Key("adaptive-timeout.enabled", Choices.Switch, d => d.AdaptiveOn, (d, v) => d with { AdaptiveOn = v }),
         Key("adaptive-timeout.shortens-calls", Choices.Switch,
             d => d.Adaptive.ShortensCalls, (d, v) => d.With(d.Adaptive with { ShortensCalls = v })),
-        BaseTimeout,
+        Key(BaseTimeout.Path, new Optional<TimeSpan>("auto", Ranges.Time),
+            d => d.Adaptive.GivenBaseTimeout, (d, v) => d.With(d.Adaptive with { GivenBaseTimeout = v })),
         Key("adaptive-timeout.percentile", new Number(0, 100, aboveMin: true),
             d => d.Adaptive.Percentile, (d, v) => d.With(d.Adaptive with { Percentile = v })),
         Key("adaptive-timeout.multiplier", new Number(1, 100),

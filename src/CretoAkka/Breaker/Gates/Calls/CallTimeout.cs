@@ -51,7 +51,7 @@ internal readonly record struct CallTimeout(TimeSpan Duration, TimeoutSource Sou
         var minimum = call.NeedsBase ? policy.BaseTimeout : Times.Min(call.Floor, policy.BaseTimeout);
         var duration = Times.Max(adaptive, minimum);
         var request = settings.RequestTimeout;
-        if (isShortened || policy.ShortensCalls || request < duration)
+        if (isShortened || (request < duration ? call.WaitsForPeer || !IsLimit(request, policy) : policy.ShortensCalls))
             return new(duration, SourceOf(duration, adaptive, policy));
         // Only latencies can say when an answer is due. Without early probes, a wrong guess could cost an open period.
         var mayBeOverdue = !call.NeedsBase && settings.EarlyProbes && duration < request;
@@ -60,6 +60,10 @@ internal readonly record struct CallTimeout(TimeSpan Duration, TimeoutSource Sou
             DueMillis = mayBeOverdue ? (int)(duration.Ticks / TimeSpan.TicksPerMillisecond) : 0,
         };
     }
+
+    // Timeouts are latency samples too, so without this limit each hang would lengthen the calls after it.
+    private static bool IsLimit(TimeSpan request, AdaptiveTimeoutPolicy policy) =>
+        policy.GivenBaseTimeout is null && request < policy.BaseTimeout;
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static TimeoutSource SourceOf(TimeSpan duration, TimeSpan adaptive, AdaptiveTimeoutPolicy policy) =>
