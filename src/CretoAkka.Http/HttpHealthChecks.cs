@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Akka.Event;
 using CretoAkka.Gates;
+using CretoAkka.Http.Bodies;
 
 namespace CretoAkka.Http;
 
@@ -139,6 +140,5 @@ internal readonly record struct CallStyle(string? Host, Version Version, HttpVer
         request.Headers.Host,
         request.Version,
         request.VersionPolicy,
-        request.Content?.Headers.NonValidated.TryGetValues("Content-Type", out var type) is true
-            && type.ToString().StartsWith("application/grpc", StringComparison.Ordinal));
+        ContentTypes.Has(request.Content, ContentTypes.Grpc));
 }

@@ -1,3 +1,5 @@
+using CretoAkka.Http.Bodies;
+
 namespace CretoAkka.Http;
 
 /// <summary>Sends each request through the circuit of its peer. Thread-safe.</summary>
@@ -9,8 +11,8 @@ namespace CretoAkka.Http;
 /// request that timed out may have arrived. Any other request ends as it would without the handler.
 /// </para>
 /// <para>
-/// A call ends when the response headers arrive. A body that is streamed afterwards has no timeout and does not affect
-/// the circuit. Each request names this node in the header <c>Creto-Peer</c>, which
+/// A call ends when the response headers arrive. The body has no timeout, but counts as a failure if it is cut off
+/// early. Each request names this node in the header <c>Creto-Peer</c>, which
 /// <see cref="PeerCircuitHttpExtensions.UsePeerHints"/> reads on the server.
 /// </para>
 /// <para>
@@ -49,7 +51,7 @@ public sealed class PeerCircuitHandler : DelegatingHandler
         _options = (options ?? new()).Validate(nameof(options));
         if (_options.HealthCheckPath is not null)
             _ownChecks = new(circuits, _options, () => new HttpMessageInvoker(this, disposeHandler: false));
-        _findProtection = () => new(circuits, new(_options, circuits.Clients.Log), _ownChecks);
+        _findProtection = () => new(circuits, new(_options, circuits.Clients), _ownChecks);
         _ownChecks?.WatchListedPeers();
     }
 
@@ -60,7 +62,7 @@ public sealed class PeerCircuitHandler : DelegatingHandler
     {
         _options = options;
         _findProtection = () => host.ForRequest() is { } circuits
-            ? new(circuits, new(options, circuits.Clients.Log), checksOf(circuits))
+            ? new(circuits, new(options, circuits.Clients), checksOf(circuits))
             : null;
     }
 
@@ -111,17 +113,19 @@ public sealed class PeerCircuitHandler : DelegatingHandler
             return await send(request, caller).ConfigureAwait(false);
         }
         circuits.Clients.CheckName(peer, uri);
+        var upload = Upload.Of(request.Content, circuits.Clients, InnerHandler);
         try
         {
             if (request.Options.TryGetValue(Redirect, out var earlier) && earlier == (peer, uri))
                 return await send(request, caller).ConfigureAwait(false);
             var call = circuits.Clients.RunAsync(
-                peer, SendAdmitted, judge.OptionsOf(request, uri), Translate, caller);
+                peer, SendAdmitted, judge.OptionsOf(request, uri, peer, upload), Translate, caller);
             endpoint?.Owner.Watch(peer, endpoint); // A refused request may show a new address too.
             return await call.ConfigureAwait(false);
         }
         finally
         {
+            upload?.End(request);
             if (RequestJudge.IsRedirected(request, uri))
                 request.Options.Set(Redirect, (peer, request.RequestUri));
         }
@@ -129,6 +133,7 @@ public sealed class PeerCircuitHandler : DelegatingHandler
         Task<HttpResponseMessage> SendAdmitted(CancellationToken token)
         {
             endpoint?.Owner.Watch(peer, endpoint); // The call has added the peer, and the check must see its success.
+            upload?.Begin(request);
             return send(request, token);
         }
     }

@@ -25,7 +25,7 @@ public sealed class PeerCircuitHandlerOptions
     /// </summary>
     /// <remarks>
     /// By default a request with a kind gets the timeout of a call of that kind. Any other request gets at least
-    /// <c>request-timeout</c> and <c>adaptive-timeout.base-timeout</c>, and is never overdue.
+    /// <c>request-timeout</c>, and is never overdue.
     /// </remarks>
     public Func<HttpRequestMessage, TimeSpan?>? TimeoutOf { get; set; }
 
@@ -42,9 +42,9 @@ public sealed class PeerCircuitHandlerOptions
     /// exception in any case.
     /// </summary>
     /// <remarks>
-    /// By default, a failed connection to the peer is a failure, and a request body that cannot be written is not. Any
-    /// other exception is a failure only if it comes after <see cref="CancellationFailsAfter"/>. The function is not
-    /// called for health checks, for the handler's own timeouts, or after the caller has cancelled.
+    /// By default, a failed connection and a response body that is cut off are failures, and a request body that cannot
+    /// be written is not. Any other exception is a failure only if it comes after <see cref="CancellationFailsAfter"/>.
+    /// The function is not called for health checks, for the handler's own timeouts, or after the caller has cancelled.
     /// </remarks>
     public Func<Exception, Outcome?>? ClassifyException { get; set; }
 

@@ -2,17 +2,18 @@ using System.Net;
 using System.Net.Http.Headers;
 using Akka.Event;
 using CretoAkka.Calls;
+using CretoAkka.Http.Bodies;
 
 namespace CretoAkka.Http;
 
 /// <summary>Decides how long a request may take, and how its end counts for its peer. Thread-safe.</summary>
 /// <remarks>
-/// These are no failures of the peer: a body that the caller cannot produce, an HTTP/1.1 connection that is closed
-/// during an upload, a response above the client's own limits, and the failure of another host. Nor is a request that
-/// an HTTP/2 server rejects as malformed, as one too many, or because it wants HTTP/1.1. A peer that treats every
+/// These are no failures of the peer: a body that the caller cannot produce in time, an HTTP/1.1 connection that is
+/// closed during an upload, a response above the client's own limits, and the failure of another host. Nor is a request
+/// that an HTTP/2 server rejects as malformed, as one too many, or because it wants HTTP/1.1. A peer that treats every
 /// request in one of these ways is cut off only by health checks.
 /// </remarks>
-internal sealed class RequestJudge(PeerCircuitHandlerOptions options, ILoggingAdapter log)
+internal sealed class RequestJudge(PeerCircuitHandlerOptions options, ClientCalls calls)
 {
     // A shorter Retry-After keeps the early probes, or the peer would be cut off for many times as long as it asked.
     private static readonly TimeSpan MaxBriefAbsence = TimeSpan.FromSeconds(10);
@@ -21,15 +22,16 @@ internal sealed class RequestJudge(PeerCircuitHandlerOptions options, ILoggingAd
 
     /// <summary>Returns whether a request has gone on to another host. A redirect changes the request's URI.</summary>
     /// <remarks>A different port counts as another host, unless the redirect also changes the scheme.</remarks>
-    public static bool IsRedirected(HttpRequestMessage request, Uri sentTo) => Uri.Compare(
-        request.RequestUri,
-        sentTo,
-        request.RequestUri?.Scheme == sentTo.Scheme ? UriComponents.HostAndPort : UriComponents.Host,
-        UriFormat.UriEscaped,
-        StringComparison.OrdinalIgnoreCase) != 0;
+    public static bool IsRedirected(HttpRequestMessage request, Uri sentTo) =>
+        !ReferenceEquals(request.RequestUri, sentTo) && Uri.Compare(
+            request.RequestUri,
+            sentTo,
+            request.RequestUri?.Scheme == sentTo.Scheme ? UriComponents.HostAndPort : UriComponents.Host,
+            UriFormat.UriEscaped,
+            StringComparison.OrdinalIgnoreCase) != 0;
 
     /// <summary>Returns the settings for the call of a request that has not been sent yet.</summary>
-    public CallOptions OptionsOf(HttpRequestMessage request, Uri uri)
+    public CallOptions OptionsOf(HttpRequestMessage request, Uri uri, PeerId peer, Upload? upload)
     {
         var timeout = options.TimeoutOf?.Invoke(request);
         var isEndless = timeout == Timeout.InfiniteTimeSpan;
@@ -44,13 +46,30 @@ internal sealed class RequestJudge(PeerCircuitHandlerOptions options, ILoggingAd
             DisposesLateResult = false, // ClientCalls may still give the response to a caller that has cancelled.
             IsUnavailable = static end => end is Exception || (end is HttpResponseMessage answer && MayBeBrief(answer)),
             CancellationFailsAfter = failsAfter,
-            ClassifyResult = result => result is HttpResponseMessage response && options.IsFailure(response)
-                ? Blame(response.RequestMessage ?? request, uri) // A later handler may have sent a copy.
-                : Outcome.Success,
-            ClassifyTimeout = () => Blame(request, uri),
+            ClassifyResult = result => result is HttpResponseMessage response ? Judge(response) : Outcome.Success,
+            ClassifyTimeout = () => IsStalled() ? Outcome.Neutral : Blame(request, uri),
             ClassifyTimedException = (error, duration) => options.ClassifyException?.Invoke(error)
-                ?? (IsFailure(error, isLate: duration >= failsAfter) ? Blame(request, uri, error) : Outcome.Neutral),
+                ?? (Counts(error, isLate: duration >= failsAfter) ? Blame(request, uri, error) : Outcome.Neutral),
         };
+
+        Outcome Judge(HttpResponseMessage response)
+        {
+            var sent = response.RequestMessage ?? request; // A later handler may have sent a copy.
+            if (options.IsFailure(response))
+                return response.StatusCode == HttpStatusCode.RequestTimeout && IsStalled()
+                    ? Outcome.Neutral
+                    : Blame(sent, uri);
+            return IsRedirected(sent, uri)
+                ? Outcome.Success
+                : Download.Watch(sent, response, calls.Find(peer), options.ClassifyException);
+        }
+
+        // A late exception may be the timeout of another handler, which is then the only sign that the peer hangs.
+        bool Counts(Exception error, bool isLate) => isLate
+            ? !IsStalled() && !RequestErrors.IsOfBody(error) && !HttpRejections.IsRejected(error)
+            : RequestErrors.IsOfConnection(error);
+
+        bool IsStalled() => upload is { HasTakenMostTime: true };
     }
 
     private static bool MayBeBrief(HttpResponseMessage response) =>
@@ -61,18 +80,12 @@ internal sealed class RequestJudge(PeerCircuitHandlerOptions options, ILoggingAd
     private static TimeSpan? RetryAfter(HttpResponseHeaders headers) =>
         headers.RetryAfter?.Delta ?? headers.RetryAfter?.Date - (headers.Date ?? TimeProvider.System.GetUtcNow());
 
-    // A late exception may be the timeout of another handler, which is then the only sign that the peer hangs.
-    private static bool IsFailure(Exception error, bool isLate) =>
-        isLate
-            ? !RequestErrors.IsOfBody(error) && !HttpRejections.IsRejected(error)
-            : RequestErrors.IsOfConnection(error);
-
     private Outcome Blame(HttpRequestMessage request, Uri uri, Exception? error = null)
     {
         if (!IsRedirected(request, uri) && !RequestWitness.IsOfOtherHost(error, uri))
             return Outcome.Failure;
         if (Interlocked.Exchange(ref _hasLoggedRedirect, 1) == 0)
-            log.Info(
+            calls.Log.Info(
                 "A request to {Peer} went on to another host and failed there. Such a failure does not count for the "
                 + "peer. If a handler changes the address, add that handler before PeerCircuitHandler",
                 uri.Authority);

@@ -103,7 +103,8 @@ public record CallOptions
     internal bool HasTimeoutFloor { get; init; }
 
     /// <summary>
-    /// Decides whether a timeout or a late cancellation is a failure of the peer. If null, it is. It must not throw.
+    /// Decides whether the peer is to blame for a call that is overdue, times out or is cancelled late. If null, it is.
+    /// The function must not throw.
     /// </summary>
     internal Func<Outcome>? ClassifyTimeout { get; init; }
 

@@ -15,7 +15,8 @@ namespace CretoAkka.Calls;
 /// So unlike <c>ExecuteAsync</c>, a request does not fail because the actor system has terminated or the peer cannot be
 /// added, and a cancelled request ends with the client's own exception.
 /// </remarks>
-internal sealed class ClientCalls(PeerTable peers, CallRunner calls, SlotTable slots, ILoggingAdapter log)
+internal sealed class ClientCalls(
+    PeerTable peers, CallRunner calls, SlotTable slots, NodeClock clock, ILoggingAdapter log)
 {
     /// <summary>The header in which a request names the node that sent it.</summary>
     public const string SenderHeader = "Creto-Peer";
@@ -32,6 +33,12 @@ internal sealed class ClientCalls(PeerTable peers, CallRunner calls, SlotTable s
 
     /// <summary>The log for the warnings of a client.</summary>
     public ILoggingAdapter Log => log;
+
+    /// <summary>The current time on the node's clock.</summary>
+    public TimeSpan Now => clock.Now;
+
+    /// <summary>Returns the gate of a peer, or null if the peer has been removed.</summary>
+    public CircuitGate? Find(PeerId peer) => peers.Find(peer);
 
     /// <summary>Warns once if the settings name the host of a request differently than its peer.</summary>
     public void CheckName(PeerId peer, Uri uri) => _misnamed.Check(peers.Settings, peer, uri);

@@ -442,7 +442,7 @@ internal abstract class PermitSlot(SlotTable table)
     private void ReportOverdue(long word)
     {
         var (gate, admission, startedAt, allowed) = (Gate, _admission, _startedAt, _dueAfter);
-        var isExcused = _pause == PauseEffect.Excused;
+        var isExcused = _pause == PauseEffect.Excused || ClassifyTimeout() != Outcome.Failure;
         _overdue = word;
         Volatile.Write(ref _word, word);
         if (!isExcused)

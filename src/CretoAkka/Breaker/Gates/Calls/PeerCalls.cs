@@ -19,6 +19,9 @@ internal sealed class PeerCalls(LatencyRecorder withoutKind)
     /// <inheritdoc cref="OverdueCalls"/>
     public OverdueCalls Overdue { get; } = new();
 
+    /// <summary>Whether the latest body of an HTTP response that was counted has been cut off.</summary>
+    public bool IsLatestBodyCutOff { get; set; }
+
     /// <summary>Records that the peer has answered a call.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void OnAnswer(TimeSpan now)

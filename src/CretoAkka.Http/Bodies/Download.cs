@@ -1,0 +1,85 @@
+using System.Net;
+using CretoAkka.Calls;
+using CretoAkka.Gates;
+
+namespace CretoAkka.Http.Bodies;
+
+/// <summary>Counts the body of a good response as a failure of the peer if it is cut off. Thread-safe.</summary>
+/// <remarks>
+/// A body holds no permit, because its caller may never read it. So a request succeeds with its headers, unless the
+/// peer's latest body was cut off. The body then decides, or good headers would end every run of failures.
+/// </remarks>
+internal sealed class Download : IBodyObserver
+{
+    // A body that lasts longer is a stream or a large download, and healthy servers and proxies cut those off too.
+    private static readonly TimeSpan StreamAfter = TimeSpan.FromSeconds(1);
+
+    private readonly CircuitGate _gate;
+    private readonly ClientStream _outcome;
+    private readonly Func<Exception, Outcome?>? _classify;
+    private readonly TimeSpan _isStreamAt;
+    private readonly bool _hasLength;
+    private readonly bool _decides;
+    private volatile bool _isWaiting;
+    private bool _hasEnded;
+
+    private Download(CircuitGate gate, bool hasLength, Func<Exception, Outcome?>? classify)
+    {
+        (_gate, _outcome, _hasLength, _classify) = (gate, new(gate), hasLength, classify);
+        (_isStreamAt, _decides) = (gate.Now + StreamAfter, gate.Calls.IsLatestBodyCutOff);
+    }
+
+    private bool IsStream => _gate.Now >= _isStreamAt;
+
+    /// <summary>Begins to watch the body of a good response, and returns how its headers count.</summary>
+    public static Outcome Watch(
+        HttpRequestMessage request, HttpResponseMessage response, CircuitGate? gate,
+        Func<Exception, Outcome?>? classify)
+    {
+        if (gate is null || !MayBeCutOff(request, response))
+            return Outcome.Success;
+        var download = new Download(gate, response.Content.Headers.NonValidated.Contains("Content-Length"), classify);
+        response.Content = new ObservedContent(response.Content, download);
+        return download._decides ? Outcome.Neutral : Outcome.Success;
+    }
+
+    /// <inheritdoc/>
+    public void OnWaiting(bool isWaiting)
+    {
+        _isWaiting = isWaiting;
+        if (isWaiting && !_hasEnded && IsStream)
+            End(Outcome.Success);
+    }
+
+    /// <inheritdoc/>
+    public void OnEnd(Exception? error)
+    {
+        // Without a length, a body that is quiet for long may be a stream that waits for its next event.
+        if (error is null || (!_hasLength && IsStream))
+            End(Outcome.Success);
+        else if (!_hasEnded)
+            End(_isWaiting && IsCutOff(error) ? _classify?.Invoke(error) ?? Outcome.Failure : Outcome.Neutral, error);
+    }
+
+    private static bool MayBeCutOff(HttpRequestMessage request, HttpResponseMessage response) =>
+        response is { Content: not ByteArrayContent, StatusCode: not HttpStatusCode.SwitchingProtocols }
+        && request.Method != HttpMethod.Head && request.Method != HttpMethod.Connect
+        && !ContentTypes.Has(response.Content, ContentTypes.EventStream)
+        && !ContentTypes.Has(response.Content, ContentTypes.Grpc);
+
+    private static bool IsCutOff(Exception error) =>
+        error is IOException or HttpRequestException { InnerException: IOException }
+        && !HttpRejections.IsRejected(error);
+
+    private void End(Outcome outcome, Exception? error = null)
+    {
+        if (Interlocked.Exchange(ref _hasEnded, true) || outcome == Outcome.Neutral)
+            return;
+        var isCutOff = outcome == Outcome.Failure;
+        if (isCutOff || _decides || _gate.Calls.IsLatestBodyCutOff)
+        {
+            _gate.Calls.IsLatestBodyCutOff = isCutOff;
+            _outcome.Report(outcome, isUnanswered: true, error);
+        }
+    }
+}

@@ -1,0 +1,93 @@
+using System.Net;
+
+namespace CretoAkka.Http.Bodies;
+
+/// <summary>Passes a body on unchanged, and tells an observer when its reader waits for the body's source.</summary>
+internal sealed class ObservedContent : HttpContent
+{
+    private readonly HttpContent _inner;
+    private readonly IBodyObserver _observer;
+
+    public ObservedContent(HttpContent inner, IBodyObserver observer)
+    {
+        (_inner, _observer) = (inner, observer);
+        CopyHeaders(inner, this);
+    }
+
+    public static void CopyHeaders(HttpContent from, HttpContent to)
+    {
+        foreach (var (name, values) in from.Headers.NonValidated)
+        {
+            foreach (var value in values)
+                to.Headers.TryAddWithoutValidation(name, value);
+        }
+    }
+
+    protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>
+        SerializeToStreamAsync(stream, context, CancellationToken.None);
+
+    protected override async Task SerializeToStreamAsync(
+        Stream stream, TransportContext? context, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await _inner.CopyToAsync(BeginCopy(stream), context, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            _observer.OnEnd(e);
+            throw;
+        }
+        _observer.OnEnd(error: null);
+    }
+
+    protected override void SerializeToStream(
+        Stream stream, TransportContext? context, CancellationToken cancellationToken)
+    {
+        try
+        {
+            _inner.CopyTo(BeginCopy(stream), context, cancellationToken);
+        }
+        catch (Exception e)
+        {
+            _observer.OnEnd(e);
+            throw;
+        }
+        _observer.OnEnd(error: null);
+    }
+
+    protected override async Task<Stream> CreateContentReadStreamAsync(CancellationToken cancellationToken) =>
+        new ObservedStream(await _inner.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false), _observer);
+
+    protected override Stream CreateContentReadStream(CancellationToken cancellationToken) =>
+        new ObservedStream(_inner.ReadAsStream(cancellationToken), _observer);
+
+    protected override bool TryComputeLength(out long length)
+    {
+        length = _inner.Headers.ContentLength ?? -1;
+        return length >= 0;
+    }
+
+    protected override void Dispose(bool disposing)
+    {
+        _observer.OnEnd(error: null);
+        _inner.Dispose();
+        base.Dispose(disposing);
+    }
+
+    private ObservedStream BeginCopy(Stream destination)
+    {
+        _observer.OnWaiting(isWaiting: true);
+        return new(destination, _observer);
+    }
+}
+
+/// <summary>Follows the transfer of a body. Its source is the peer for a response, and the caller for a request.</summary>
+internal interface IBodyObserver
+{
+    /// <summary>Called when the transfer begins or ceases to wait for the source.</summary>
+    void OnWaiting(bool isWaiting);
+
+    /// <summary>Called when the body is complete, disposed or broken. That can happen more than once.</summary>
+    void OnEnd(Exception? error);
+}
