@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
+using Akka.DependencyInjection;
 using Akka.Event;
 using Akka.Hosting;
 using CretoAkka.Configuration;
@@ -162,6 +163,8 @@ public static class CircuitBreakerHostingExtensions
     {
         builder.AddHocon(AkkaSection(builder.Configuration.GetOrElse(Config.Empty)), HoconAddMode.Append);
         HostShutdown.AddTo(builder);
+        builder.AddSetup(new CreationSetup(static (system, circuits) =>
+            DependencyResolver.For(system).Resolver.GetService<HostCircuits>()?.OnCreated(circuits)));
         builder.WithActors(static (system, registry) =>
             registry.Register<PeerSupervisor>(PeerCircuits.Get(system).Supervisor));
     }

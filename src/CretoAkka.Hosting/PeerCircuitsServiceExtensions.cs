@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
@@ -16,7 +15,7 @@ public static class PeerCircuitsServiceExtensions
     public static IServiceCollection AddPeerCircuits(this IServiceCollection services)
     {
         ArgumentNullException.ThrowIfNull(services);
-        services.TryAddSingleton(provider => PeerCircuits.Get(provider.GetRequiredService<ActorSystem>()));
+        services.TryAddSingleton(HostCircuits.OfSystem);
         return services;
     }
 }

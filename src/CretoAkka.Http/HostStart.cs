@@ -17,7 +17,9 @@ internal sealed class HostStart(HostCircuits circuits) : IHostedLifecycleService
         services.TryAddSingleton(provider => new HostCircuits(
             provider,
             mayWait: !HasHostAndFactory(services),
-            isStartedByHost: services.Any(static service => service.ServiceType.FullName == AkkaHosting)));
+            isStartedByHost: services.Any(static service => service.ServiceType.FullName == AkkaHosting),
+            hasOwnService: services.Any(static service => service.ServiceType == typeof(PeerCircuits)
+                && !ReferenceEquals(service.ImplementationFactory, HostCircuits.OfSystem))));
         services.AddHostedService<HostStart>();
     }
 

@@ -20,7 +20,7 @@ namespace CretoAkka.Http;
 /// for the peer. Its health checks then pass only the handlers after it.
 /// </para>
 /// <para>
-/// Requests pass without a circuit while their host starts, after the actor system has terminated, and if their peer
+/// Requests pass without a circuit before the circuits exist, after the actor system has terminated, and if their peer
 /// does not fit into <c>max-peers</c>. An error of a host to which the peer redirects does not count against the peer.
 /// </para>
 /// </remarks>

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Actor.Setup;
 using Akka.Event;
 
 namespace CretoAkka;
@@ -9,17 +10,25 @@ namespace CretoAkka;
 /// </summary>
 /// <remarks>
 /// A client may be needed to create the actor system, for example by a logger or to fetch settings. Such a client would
-/// wait for itself. So until the host has started, no client waits for the circuits, and requests pass unprotected.
+/// wait for itself. So until the host has started, no client waits for the circuits. Requests pass unprotected until
+/// the circuits exist.
 /// </remarks>
 /// <param name="services">The root services of the host.</param>
 /// <param name="mayWait">Whether clients may wait for the circuits from the beginning.</param>
 /// <param name="isStartedByHost">Whether the host starts the actor system, so that no request may do it early.</param>
-internal sealed class HostCircuits(IServiceProvider services, bool mayWait, bool isStartedByHost)
+/// <param name="hasOwnService">Whether the application registers circuits, which may be a named instance.</param>
+internal sealed class HostCircuits(IServiceProvider services, bool mayWait, bool isStartedByHost, bool hasOwnService)
 {
+    /// <summary>Returns the unnamed circuits of the host's actor system.</summary>
+    public static readonly Func<IServiceProvider, PeerCircuits> OfSystem = static services => PeerCircuits.Get(
+        SystemOf(services) ?? throw new InvalidOperationException(
+            "The host has no circuits. Register an ActorSystem, for example with AddAkka, or a PeerCircuits."));
+
     private readonly Lock _lock = new();
     private readonly Lock _creating = new();
     private readonly List<Action<PeerCircuits>> _waiting = [];
     private volatile PeerCircuits? _circuits;
+    private volatile PeerCircuits? _created;
     private volatile bool _mayWait = mayWait;
     private volatile bool _hasPassedRequest;
     private volatile bool _isCreating;
@@ -45,13 +54,18 @@ internal sealed class HostCircuits(IServiceProvider services, bool mayWait, bool
     {
         if (MayWait)
             Resolve();
+        else if (_created is { } created && !hasOwnService)
+            Use(created);
         if (_circuits is { } circuits)
             return circuits;
         _hasPassedRequest = true;
-        if (!_mayWait && !_isCreating && !isStartedByHost) // Some programs never start their host.
+        if (!_mayWait && !_isCreating && (!isStartedByHost || _created is not null)) // The host may never start.
             ThreadPool.UnsafeQueueUserWorkItem(static host => host.Create(), this, preferLocal: false);
         return null;
     }
+
+    /// <summary>Records that the host's actor system has created its unnamed circuits.</summary>
+    public void OnCreated(PeerCircuits circuits) => _created = circuits;
 
     /// <summary>Finds the circuits, and lets clients wait from then on.</summary>
     public void OnHostStarted()
@@ -66,9 +80,7 @@ internal sealed class HostCircuits(IServiceProvider services, bool mayWait, bool
     {
         try
         {
-            return services.GetService(typeof(PeerCircuits)) as PeerCircuits
-                ?? PeerCircuits.Get(SystemOf(services) ?? throw new InvalidOperationException(
-                    "The host has no circuits. Register an ActorSystem, for example with AddAkka, or a PeerCircuits."));
+            return services.GetService(typeof(PeerCircuits)) as PeerCircuits ?? OfSystem(services);
         }
         catch (Exception) when (SystemOf(services) is { } system && IsStopping(system))
         {
@@ -96,8 +108,12 @@ internal sealed class HostCircuits(IServiceProvider services, bool mayWait, bool
 
     private void Resolve()
     {
-        if (_circuits is not null || Of(services) is not { } circuits)
-            return;
+        if (_circuits is null && Of(services) is { } circuits)
+            Use(circuits);
+    }
+
+    private void Use(PeerCircuits circuits)
+    {
         lock (_lock)
         {
             if (_circuits is not null)
@@ -126,4 +142,10 @@ internal sealed class HostCircuits(IServiceProvider services, bool mayWait, bool
 
     private static bool IsStopping(ActorSystem system) =>
         system.WhenTerminated.IsCompleted || CoordinatedShutdown.Get(system).ShutdownReason is not null;
+}
+
+/// <summary>Tells a host that its actor system has created the unnamed circuits.</summary>
+internal sealed class CreationSetup(Action<ActorSystem, PeerCircuits> onCreated) : Setup
+{
+    public Action<ActorSystem, PeerCircuits> OnCreated => onCreated;
 }

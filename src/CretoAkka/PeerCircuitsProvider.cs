@@ -15,7 +15,12 @@ public sealed class PeerCircuitsProvider : ExtensionIdProvider<PeerCircuits>
 {
     /// <inheritdoc/>
     /// <exception cref="CretoConfigurationException">The settings are invalid.</exception>
-    public override PeerCircuits CreateExtension(ExtendedActorSystem system) => Make(system, instance: "");
+    public override PeerCircuits CreateExtension(ExtendedActorSystem system)
+    {
+        var circuits = Make(system, instance: "");
+        system.Settings.Setup.Get<CreationSetup>().OnSuccess(setup => setup.OnCreated(system, circuits));
+        return circuits;
+    }
 
     /// <summary>Creates an instance. An empty name means the unnamed instance.</summary>
     internal static PeerCircuits Make(ExtendedActorSystem system, string instance)

@@ -47,6 +47,53 @@ public sealed class EarlyClientTests
         await host.StopAsync();
     }
 
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public async Task The_first_request_of_a_hosted_service_is_protected_once_Akka_has_started(
+        bool isGrpc, bool hasService)
+    {
+        _builder.Services.AddGrpcClient<Echo.EchoClient>(client => client.Address = Address)
+            .AddPeerCircuitInterceptor("service");
+        _builder.Services.AddAkka(
+            "node", akka => akka.ConfigureLoggers(all => all.ClearLoggers()).WithCircuitBreakers());
+        if (hasService)
+            _builder.Services.AddPeerCircuits();
+        _builder.Services.AddHostedService(services => new AtStart(isGrpc ? GrpcOf(services) : HttpOf(services)));
+        using var host = _builder.Build();
+
+        await host.StartAsync();
+
+        Assert.Equal(1, Failures(host));
+        await host.StopAsync();
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("clients")]
+    public async Task A_host_that_never_starts_uses_its_circuits_once_they_exist(string instance)
+    {
+        _builder.Services.AddAkka("node", akka => akka.ConfigureLoggers(all => all.ClearLoggers())
+            .WithCircuitBreakers("clients"));
+        if (instance != "")
+            _builder.Services.AddSingleton(all => PeerCircuits.Get(all.GetRequiredService<ActorSystem>(), instance));
+        using var host = _builder.Build();
+        var unnamed = CircuitsOf(host);
+        var circuits = host.Services.GetService<PeerCircuits>() ?? unnamed;
+
+        await Await.ThatAsync(
+            async () =>
+            {
+                await HttpOf(host.Services)();
+                return circuits.FindPeer("service") is not null;
+            },
+            "a request is protected",
+            Await.Limit);
+
+        Assert.Equal(instance == "", unnamed.FindPeer("service") is not null);
+    }
+
     [Fact]
     public async Task A_logger_may_create_a_client_whose_listed_peers_are_added_when_the_host_starts()
     {
