@@ -29,7 +29,8 @@ public sealed partial class PeerCircuits
     /// minute for the operation to end, but not past the deadline if the operation has not used the token.
     /// </param>
     /// <param name="cancellationToken">
-    /// Cancels the call. By default, a cancelled call counts as neither success nor failure of the peer.
+    /// Cancels the call, and later a stream that the operation has opened with its token. By default, a cancelled call
+    /// counts as neither success nor failure of the peer.
     /// </param>
     /// <param name="options">
     /// Settings for this call. If null, the peer's timeout applies, every exception counts as a failure, and there is
@@ -147,7 +148,8 @@ public sealed partial class PeerCircuits
     /// The work to do. Its token is cancelled at the deadline, and when the caller cancels.
     /// </param>
     /// <param name="cancellationToken">
-    /// Cancels the call. By default, a cancelled call counts as neither success nor failure of the peer.
+    /// Cancels the call, and later a stream that the operation has opened with its token. By default, a cancelled call
+    /// counts as neither success nor failure of the peer.
     /// </param>
     /// <param name="options">
     /// Settings for this call. A fallback is ignored: if the circuit refuses the call, the result holds the refusal.

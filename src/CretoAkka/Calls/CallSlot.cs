@@ -370,11 +370,18 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
 
     private Exception? Report(T result)
     {
+        if (_caller.CanBeCanceled && MayUseToken(result))
+            OperationTokens.KeepLinked(_cancellation, _caller);
         if (_options is not null)
             return ReportClassified(result);
         Report(Outcome.Success, FailureCause.Result, Now);
         return null;
     }
+
+    // Whether the operation has left something behind that may still use its token, such as a stream. The HTTP and gRPC
+    // clients pass the caller's token on themselves.
+    private bool MayUseToken(T result) => _options?.IsUnavailable is null
+        && (result is IDisposable or IAsyncDisposable || OperationTokens.HasCallback(_cancellation));
 
     // Catches and returns the exception of a user's classifier, because the permit must be released in any case.
     private Exception? ReportClassified(T result)

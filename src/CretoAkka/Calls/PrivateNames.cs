@@ -26,4 +26,5 @@ internal static class PrivateNames
     public const string DisposedGrpcCallText = "gRPC call disposed.";
 
     public const string CallbacksOfToken = "_registrations";
+    public const string FirstCallback = "Callbacks";
 }
