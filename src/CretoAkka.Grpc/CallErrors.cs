@@ -29,6 +29,11 @@ internal static class CallErrors
         Status.Detail: not PrivateNames.DisposedGrpcCallText,
     };
 
+    /// <summary>Returns whether an expired deadline throws such an error.</summary>
+    public static bool MayBeDeadline(Exception error) => error
+        is RpcException { StatusCode: StatusCode.DeadlineExceeded }
+        or OperationCanceledException; // With ThrowOperationCanceledOnCancellation.
+
     /// <summary>Returns the status of a call that has ended with an error.</summary>
     public static Status StatusOf(Exception error) =>
         (error as RpcException)?.Status ?? new(StatusCode.Unknown, "", error);

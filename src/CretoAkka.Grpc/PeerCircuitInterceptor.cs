@@ -12,10 +12,10 @@ namespace CretoAkka.Grpc;
 /// that status too, and has a <see cref="CircuitOpenException"/> as its <see cref="Status.DebugException"/>.
 /// </para>
 /// <para>
-/// gRPC enforces the deadline of a call. A unary call without a deadline gets the peer's timeout, but at least
-/// <c>adaptive-timeout.base-timeout</c>, and then fails with <see cref="StatusCode.DeadlineExceeded"/>. A stream has no
-/// timeout. Its first response is a success. Later ones count only if the stream began while the circuit was half-open
-/// or the peer was suspected, and until that is over.
+/// gRPC enforces the deadline of a call. A unary call without a deadline gets at least <c>request-timeout</c>, and then
+/// fails with <see cref="StatusCode.DeadlineExceeded"/>. A stream has no timeout. Its first response is a success.
+/// Later ones count only if the stream began while the circuit was half-open or the peer was suspected, and until that
+/// is over.
 /// </para>
 /// <para>
 /// A call that also passes the HTTP handler counts once. That handler's health checks need their own connections. So
@@ -68,9 +68,7 @@ public sealed class PeerCircuitInterceptor : Interceptor
             IsUnavailable = static end =>
                 end is Exception error && CallErrors.IsUnavailable(CallErrors.StatusOf(error)),
             CancellationFailsAfter = failsAfter,
-            IsShortDeadline = options.HasOwnCancellationTime
-                ? null
-                : static error => CallErrors.StatusOf(error).StatusCode == StatusCode.DeadlineExceeded,
+            IsShortDeadline = options.HasOwnCancellationTime ? null : CallErrors.MayBeDeadline,
             ClassifyTimedException = (error, duration) => IsUnanswered(error) && duration >= failsAfter
                 ? Outcome.Failure
                 : CallErrors.OutcomeOf(CallErrors.StatusOf(error), _isFailure),

@@ -17,6 +17,7 @@ public sealed class ShortDeadlineTests : IDisposable
     private readonly VirtualNetwork _network = new() { Seed = 1 };
     private readonly VirtualNode _node;
     private PeerCircuitInterceptor _interceptor;
+    private bool _throwsCancellation; // The channel's option ThrowOperationCanceledOnCancellation.
 
     public ShortDeadlineTests()
     {
@@ -29,9 +30,12 @@ public sealed class ShortDeadlineTests : IDisposable
 
     public void Dispose() => _network.Dispose();
 
-    [Fact]
-    public void A_hung_peer_is_cut_off_after_two_seconds_and_until_it_answers_in_each_hang()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_hung_peer_is_cut_off_after_two_seconds_and_until_it_answers_in_each_hang(bool throwsCancellation)
     {
+        _throwsCancellation = throwsCancellation;
         for (var hang = 0; hang < 2; hang++)
         {
             CallFor(2.4, Never);
@@ -104,7 +108,9 @@ public sealed class ShortDeadlineTests : IDisposable
         _node.Time.CreateTimer(
             _ => _ = latency < deadline
                 ? answer.TrySetResult("")
-                : answer.TrySetException(new RpcException(new(StatusCode.DeadlineExceeded, ""))),
+                : answer.TrySetException(_throwsCancellation
+                    ? new OperationCanceledException()
+                    : new RpcException(new(StatusCode.DeadlineExceeded, ""))),
             null, TimeSpan.FromSeconds(Math.Min(latency, deadline)), Timeout.InfiniteTimeSpan);
         return answer.Task;
     }
