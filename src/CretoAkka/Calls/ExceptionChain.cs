@@ -17,14 +17,15 @@ internal static class ExceptionChain
         Of(error).Any(cause => HasFrame(cause, names));
 
     /// <summary>
-    /// Returns the frame that called the outermost method with this name. Null if the exception passed no such method.
+    /// Returns the frame that called the innermost methods with this name. Null if the exception passed no such method.
     /// </summary>
     public static string? CallerOf(Exception? error, string name)
     {
         var lines = error is null ? [] : new StackTrace(error).ToString().Split('\n');
-        var last = Array.FindLastIndex(lines, line => line.Contains(name, StringComparison.Ordinal));
-        var outer = last < 0 ? [] : lines[(last + 1)..];
-        return Array.Find(outer, static line => line.Contains('(', StringComparison.Ordinal));
+        return lines.SkipWhile(line => !HasName(line))
+            .FirstOrDefault(line => line.Contains('(', StringComparison.Ordinal) && !HasName(line));
+
+        bool HasName(string line) => line.Contains(name, StringComparison.Ordinal);
     }
 
     /// <summary>Returns whether the stack trace of the exception itself contains one of the names.</summary>

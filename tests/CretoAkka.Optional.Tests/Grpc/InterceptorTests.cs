@@ -401,11 +401,14 @@ public sealed class InterceptorTests : HttpTest, IDisposable
     }
 
     [Theory]
-    [InlineData(true, false)]
-    [InlineData(false, false)]
-    [InlineData(true, true)]
-    [InlineData(false, true)]
-    public async Task A_handler_that_cannot_get_its_token_is_no_failure_of_the_peer(bool isFromFile, bool isWrapped)
+    [InlineData(true, false, false)]
+    [InlineData(false, false, false)]
+    [InlineData(true, true, false)]
+    [InlineData(false, true, false)]
+    [InlineData(true, false, true)]
+    [InlineData(false, false, true)]
+    public async Task A_handler_that_cannot_get_its_token_is_no_failure_of_the_peer(
+        bool isFromFile, bool isWrapped, bool hasOwnClient)
     {
         using var tokenServer = new DeadPort();
         using var tokens = new HttpClient(new SocketsHttpHandler { UseProxy = false });
@@ -424,8 +427,9 @@ public sealed class InterceptorTests : HttpTest, IDisposable
             return await send();
         });
         handler.InnerHandler = new SocketsHttpHandler { UseProxy = false };
-        using var channel =
-            GrpcChannel.ForAddress(Server.Address, new() { HttpHandler = handler, DisposeHttpClient = true });
+        using var client = new HttpClient(handler);
+        using var channel = GrpcChannel.ForAddress(
+            Server.Address, hasOwnClient ? new() { HttpClient = client } : new() { HttpHandler = handler });
 
         Assert.Equal(
             "Unavailable",
