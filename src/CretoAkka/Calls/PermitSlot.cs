@@ -381,6 +381,7 @@ internal abstract class PermitSlot(SlotTable table)
             Admission = _admission,
             StartedAt = _startedAt,
             Deadline = FirstDeadline,
+            Kind = _samples!.Kind,
             IsSlow = isSlow,
             IsUnanswered = IsUnanswered || _pause != PauseEffect.None, // The fault may be this node's own.
             Waited = outcome != Outcome.Neutral || _pause != PauseEffect.None || table.IsClosed ? null

@@ -424,7 +424,8 @@ internal sealed class CircuitGate : ICircuitView
         var reply = report.Permit is null ? CompletionReply.Recorded : JudgeLocked(report, now);
         if (_circuit.State == CircuitState.HalfOpen && report.Admission?.Generation == _circuit.Generation
             && report.Waited is { } waited
-            && _recovery.TrustsNeutralProbe(Calls.Overdue.OnNeutralProbe(_circuit, waited, now)))
+            && _recovery.TrustsNeutralProbe(Calls.Overdue.OnNeutralProbe(
+                _circuit, _lease.IsUsualForMembers(waited, report.Kind) ? TimeSpan.Zero : waited, now)))
             CountAsProbeLocked(now);
         return reply;
     }

@@ -40,6 +40,14 @@ internal sealed class IsolationLease(PeerId peer, SharedBudget? budget)
         && members.WeightOf(peer.Value) > 0
         && budget.Answering(members) < members.Rule.Quorum;
 
+    /// <summary>
+    /// Returns whether the peer is a member, and the other members may need this long for a kind of call too. A leader
+    /// that gives up after that time has probably got its quorum. Needs no lock.
+    /// </summary>
+    public bool IsUsualForMembers(TimeSpan wait, string kind) => IsMember && !(wait >= budget!.ReachedMembers()
+        .Select(gate => kind.Length == 0 ? gate.Latency : gate.Calls.Kinds.Find(kind))
+        .Max(static latency => latency?.Typical is null ? null : (TimeSpan?)latency.Timeout));
+
     /// <summary>Tries to acquire a slot in the isolation budget, so that the circuit may open.</summary>
     /// <returns>The reason why the circuit may not open, or None if it may open.</returns>
     public IsolationRefusal TryAcquire(

@@ -31,6 +31,9 @@ internal readonly record struct OutcomeReport(Outcome Outcome, FailureCause Caus
     /// <summary>How long a neutral call has waited for the peer. Null if this node has interrupted the call.</summary>
     public TimeSpan? Waited { get; init; }
 
+    /// <summary>The kind of the call. Empty if it has none.</summary>
+    public string Kind { get; init; } = "";
+
     /// <summary>If above zero, this is not the outcome of a call, but says that so many calls are overdue.</summary>
     public int OverdueCalls { get; init; }
 

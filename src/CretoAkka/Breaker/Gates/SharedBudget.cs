@@ -96,6 +96,10 @@ internal sealed class SharedBudget(
     /// <summary>Like <see cref="Reached(Membership)"/>, but without the members whose latest call failed.</summary>
     public Int128 Answering(Membership members) => Reached(members, Now, without: null, mustAnswer: true);
 
+    /// <summary>Returns the gates of the members that this node reaches.</summary>
+    public IEnumerable<CircuitGate> ReachedMembers() => (Now.Membership?.Weights.Keys ?? [])
+        .Select(find).OfType<CircuitGate>().Where(static gate => gate.Reach == PeerReach.Reached);
+
     /// <summary>Returns whether this node reaches a member.</summary>
     /// <remarks>
     /// A member that is no peer counts as reached, because this node knows of no failure of it, unless it
