@@ -20,6 +20,9 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     // Longer than the 30 s for which database drivers usually wait for a command.
     private static readonly TimeSpan MaxWaitForOperation = TimeSpan.FromMinutes(1);
 
+    // Longer than a driver usually needs to cancel a command.
+    private static readonly TimeSpan WarnAfter = TimeSpan.FromSeconds(5);
+
     [ThreadStatic]
     private static CallSlot<T>? _cached;
 
@@ -41,6 +44,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     // The caller of an abandoned call gets this exception when the operation has ended, or at _waitsUntil.
     private Exception? _withheld;
     private TimeSpan _waitsUntil;
+    private TimeSpan _warnsAt;
     private volatile bool _hasOperationEnded;
 
     // True while a call uses this slot, but the slot is still stored in _cached. Rent sets this flag instead of
@@ -205,6 +209,8 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
             ReleasePlace();
         if (Volatile.Read(ref _withheld) is not null && (now >= _waitsUntil || Table.IsClosed))
             ReleaseCaller();
+        if (Volatile.Read(ref _withheld) is not null && now >= _warnsAt)
+            Table.WarnOfIgnoredToken(Gate.Peer.Id, WarnAfter);
         return Volatile.Read(ref _limit) is not null || Volatile.Read(ref _withheld) is not null;
     }
 
@@ -502,6 +508,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         var (now, usesToken) = (Gate.Now, OperationTokens.Cancel(_cancellation));
         var end = NodeClock.SaturatingAdd(now, MaxWaitForOperation);
         _waitsUntil = usesToken ? end : Times.Min(end, _hasTimedOut ? now : LatestDeadline(now));
+        _warnsAt = NodeClock.SaturatingAdd(now, WarnAfter);
         // With this fence, either the thread that ends the operation finds the reason, or this thread sees the end.
         Interlocked.Exchange(ref _withheld, reason);
         if (_options?.WaitsForOperation is not null || _hasOperationEnded || now >= _waitsUntil)

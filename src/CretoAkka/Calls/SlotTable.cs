@@ -34,6 +34,7 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
     private PermitSlot?[] _slots = new PermitSlot?[16];
     private PauseLog? _pauses;
     private bool _hasSwept;
+    private bool _hasWarnedOfToken;
     private long _sweptAt;
     private long _tick = tick.Ticks;
     private volatile bool _closed;
@@ -123,6 +124,17 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
         _abandoned.Enqueue(slot);
         if (_closed) // No sweep follows, and Close may have missed the slot.
             slot.SweepAbandoned(clock.Now);
+    }
+
+    /// <summary>Warns once that a caller waits for an operation whose token was cancelled some time ago.</summary>
+    public void WarnOfIgnoredToken(PeerId peer, TimeSpan since)
+    {
+        if (!Interlocked.Exchange(ref _hasWarnedOfToken, true))
+            Log.Warning(
+                "A call to {Peer} still waits for its operation, which has ignored its cancelled token for {Seconds} "
+                + "s. Pass the token to every step of the operation. If the caller disposes nothing that the operation "
+                + "uses, you can also set CallOptions.WaitsForOperation to false",
+                peer, since.TotalSeconds);
     }
 
     /// <summary>Removes a slot that will not be used again.</summary>

@@ -31,6 +31,38 @@ public sealed class OperationEndTests : CallingNode
         Assert.True(cancelAfter is null ? call.IsFaulted : call.IsCanceled);
     }
 
+    [Theory]
+    [InlineData(Token.RegisteredEarlier, null, 15)]
+    [InlineData(Token.RegisteredEarlier, 1, 6)]
+    [InlineData(Token.Ignored, 1, 6)]
+    public void The_log_warns_once_when_operations_have_ignored_their_tokens_for_five_seconds(
+        Token use, int? cancelAfter, int warnsAfter)
+    {
+        Task[] calls = [Begin(use, cancelAfter).AsTask(), Begin(use, cancelAfter).AsTask()];
+
+        Pass(warnsAfter - 0.1);
+        Assert.Empty(A.Warnings);
+        Pass(0.3);
+        Assert.Matches("A call to b .* for 5 s.*WaitsForOperation", Assert.Single(A.Warnings));
+        Pass(70);
+
+        Assert.Single(A.Warnings);
+        Assert.All(calls, call => Assert.True(call.IsCompleted));
+    }
+
+    [Fact]
+    public async Task An_operation_that_needs_a_few_seconds_to_stop_causes_no_warning()
+    {
+        var call = Begin(Token.Registered, cancelAfter: 1);
+        Pass(5);
+
+        _operation.SetResult(1);
+        await Await.ThatAsync(() => call.IsCompleted, "the call ends");
+        Pass(10);
+
+        Assert.Empty(A.Warnings);
+    }
+
     [Fact]
     public void A_cancelled_call_without_a_timeout_waits_for_a_minute()
     {
