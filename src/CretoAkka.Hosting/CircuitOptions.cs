@@ -43,8 +43,8 @@ public abstract class CircuitOptions
     public TimeSpan? CallTimeout { get; set; }
 
     /// <summary>
-    /// How long a call may take, unless the adaptive timeout is longer or <c>shortens-calls</c> is on: 1 ms
-    /// to 1 day, default 10 s. Key <c>request-timeout</c>.
+    /// How long a call may take: 1 ms to 1 day, default 10 s. Below 10 s it is a hard limit, unless the base timeout
+    /// is set. Key <c>request-timeout</c>.
     /// </summary>
     public TimeSpan? RequestTimeout { get; set; }
 

@@ -47,7 +47,7 @@ internal static class ConfigurationPage
         ("creto.session.min-timeout", "tolerate longer pauses of a peer, or notice its silence sooner"),
         ("creto.circuit-breaker.failure-threshold", "choose how many failed calls in a row open a circuit"),
         ("creto.circuit-breaker.timeout", "choose how long a circuit stays open without a sign of life"),
-        ("creto.circuit-breaker.adaptive-timeout.base-timeout", "limit a call until the peer's latency is known"),
+        ("creto.circuit-breaker.request-timeout", "limit how long a call may take"),
         ("creto.circuit-breaker.fallback.max-total-bytes", "limit the memory of all queues"),
     ];
 
