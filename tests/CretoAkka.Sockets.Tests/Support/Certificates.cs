@@ -5,19 +5,32 @@ namespace CretoAkka.Sockets.Tests.Support;
 
 /// <summary>The certificates of all tests. On Linux, this process trusts their authority.</summary>
 [CollectionDefinition(nameof(Certificates))]
-public sealed class Certificates : ICollectionFixture<Certificates>, IDisposable
+public sealed class Certificates : ICollectionFixture<Certificates>
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("creto-tls-");
-    private readonly Dictionary<string, string> _settings;
-    private readonly string _authority;
+    // A process reads its trusted authorities only once, but a runner may create this fixture for each test.
+    private static readonly Lazy<Issued> Once = new(Issue);
 
-    public Certificates()
+    private readonly Issued _issued = Once.Value;
+
+    /// <summary>Returns the settings that turn TLS on, with a certificate of the given kind.</summary>
+    /// <remarks>Without the file of authorities, a node relies on those that the process trusts.</remarks>
+    public string Tls(string kind, bool namesAuthority) => $"""
+
+        {Tcp.Set($"enable-ssl = on, ssl.suppress-validation = {(OperatingSystem.IsLinux() ? "off" : "on")}")}
+        {_issued.Settings[kind]}
+        {(namesAuthority && OperatingSystem.IsLinux() ? Tcp.Set($"ssl.authority-file = \"{_issued.Authority}\"") : "")}
+
+        """;
+
+    private static Issued Issue()
     {
-        using var trusted = new Authority(_folder.FullName);
-        using var other = new Authority(_folder.CreateSubdirectory("other").FullName);
-        _authority = Path.Combine(_folder.FullName, "trusted.pem");
-        File.WriteAllText(_authority, trusted.Pem);
-        _settings = new()
+        var folder = Directory.CreateTempSubdirectory("creto-tls-");
+        AppDomain.CurrentDomain.ProcessExit += (_, _) => folder.Delete(recursive: true);
+        using var trusted = new Authority(folder.FullName);
+        using var other = new Authority(folder.CreateSubdirectory("other").FullName);
+        var authority = Path.Combine(folder.FullName, "trusted.pem");
+        File.WriteAllText(authority, trusted.Pem);
+        Dictionary<string, string> settings = new()
         {
             ["valid"] = trusted.Issue("valid", "127.0.0.1"),
             ["expired"] = trusted.Issue("expired", "127.0.0.1", isExpired: true),
@@ -25,27 +38,18 @@ public sealed class Certificates : ICollectionFixture<Certificates>, IDisposable
             ["for servers only"] = trusted.Issue("server", "127.0.0.1", isForClients: false),
             ["untrusted"] = other.Issue("untrusted", "127.0.0.1"),
         };
-        _settings["missing"] = $"{_settings["valid"]}\n{Tcp.Set("ssl.require-mutual-authentication = off")}";
+        settings["missing"] = $"{settings["valid"]}\n{Tcp.Set("ssl.require-mutual-authentication = off")}";
 
         // OpenSSL does not see variables that are set through System.Environment.
         foreach (var (name, value) in trusted.Environment.Where(_ => OperatingSystem.IsLinux()))
             Assert.Equal(0, SetVariable(Encoding.UTF8.GetBytes($"{name}\0"), Encoding.UTF8.GetBytes($"{value}\0"), 1));
+        return new(settings, authority);
     }
-
-    /// <summary>Returns the settings that turn TLS on, with a certificate of the given kind.</summary>
-    /// <remarks>Without the file of authorities, a node relies on those that the process trusts.</remarks>
-    public string Tls(string kind, bool namesAuthority) => $"""
-
-        {Tcp.Set($"enable-ssl = on, ssl.suppress-validation = {(OperatingSystem.IsLinux() ? "off" : "on")}")}
-        {_settings[kind]}
-        {(namesAuthority && OperatingSystem.IsLinux() ? Tcp.Set($"ssl.authority-file = \"{_authority}\"") : "")}
-
-        """;
-
-    public void Dispose() => _folder.Delete(recursive: true);
 
     [DllImport("libc", EntryPoint = "setenv")]
     private static extern int SetVariable(byte[] name, byte[] value, int overwrite);
+
+    private sealed record Issued(Dictionary<string, string> Settings, string Authority);
 }
 
 /// <summary>A test that needs its own certificate authority, or the process's list of open files.</summary>
