@@ -94,7 +94,7 @@ internal sealed class HostPool(Workspace workspace) : IDisposable
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             // A mutant may allocate without end. The number is hexadecimal.
-            Environment = { ["DOTNET_GCHeapHardLimit"] = "100000000" },
+            Environment = { ["DOTNET_GCHeapHardLimit"] = "100000000", ["TMPDIR"] = workspace.Scratch },
         };
         foreach (var variable in Variables)
             start.Environment[variable.Name.LocalName] = variable.Value;

@@ -7,18 +7,19 @@ namespace CretoAkka.Mutation;
 /// The first round gives each mutant a few seconds in warm processes. Its order is seeded, so if the time runs out, the
 /// mutants that had their turn are a sample. The survivors then share the remaining time for their other tests.
 /// </remarks>
-internal sealed class MutationRun(Workspace workspace, List<Test> tests, TimeSpan deadline)
+internal sealed class MutationRun(Workspace workspace, TestOrder order, TimeSpan deadline)
 {
     // Only the first test of a process covers code whose result is cached. So a survivor with no more tests than this
     // starts again in new processes, with as many of the tests of its file.
     private const int Few = 30;
+
+    private const int MutantsPerLine = 50;
 
     private static readonly TimeSpan FirstShare = TimeSpan.FromSeconds(2);
 
     // A test may be the first of its process, on a busy machine.
     private static readonly TimeSpan MinLimit = TimeSpan.FromSeconds(10);
 
-    private readonly TestOrder _order = new(workspace.Mutants, tests);
     private readonly ConcurrentDictionary<Mutant, Test> _killers = [];
     private readonly Dictionary<Mutant, HashSet<Test>> _passed =
         workspace.Mutants.ToDictionary(mutant => mutant, _ => new HashSet<Test>());
@@ -28,8 +29,13 @@ internal sealed class MutationRun(Workspace workspace, List<Test> tests, TimeSpa
         var mutants = workspace.Mutants.ToArray();
         new Random(1).Shuffle(mutants);
         Log.Write("First round.");
+        var begun = 0;
         await HostPool.ForEachAsync(workspace, mutants, (pool, mutant) =>
-            TryAsync(pool, mutant, Covering(mutant), Min(FirstShare, deadline - Log.Elapsed)));
+        {
+            if (Interlocked.Increment(ref begun) % MutantsPerLine == 0 && Log.Elapsed < deadline)
+                Log.Write($"{_killers.Count} of the first {begun} mutants are killed.");
+            return TryAsync(pool, mutant, Covering(mutant), Min(FirstShare, deadline - Log.Elapsed));
+        });
 
         // Those with few tests go first, and leave their time to the others.
         var survivors = mutants.Where(mutant => !_killers.ContainsKey(mutant) && _passed[mutant].Count > 0)
@@ -43,7 +49,7 @@ internal sealed class MutationRun(Workspace workspace, List<Test> tests, TimeSpa
             if (Covering(mutant).Count() > Few)
                 return TryAsync(pool, mutant, Covering(mutant).Except(_passed[mutant]), share);
             pool.Dispose();
-            return TryAsync(pool, mutant, Covering(mutant).Union(_order.Of(mutant.File).Take(Few)), share);
+            return TryAsync(pool, mutant, Covering(mutant).Union(order.Of(mutant.File).Take(Few)), share);
         });
         Log.Write("Done.");
         return [.. mutants.Select(VerdictOn)];
@@ -58,7 +64,7 @@ internal sealed class MutationRun(Workspace workspace, List<Test> tests, TimeSpa
     private static TimeSpan LimitOf(Test test) => MinLimit + (3 * test.Duration);
 
     private IEnumerable<Test> Covering(Mutant mutant) =>
-        _order.Of(mutant.File).Where(test => test.CoveredKeys.Contains(mutant.Key));
+        order.Of(mutant.File).Where(test => test.CoveredKeys.Contains(mutant.Key));
 
     private async Task TryAsync(HostPool pool, Mutant mutant, IEnumerable<Test> chosen, TimeSpan share)
     {
@@ -67,7 +73,7 @@ internal sealed class MutationRun(Workspace workspace, List<Test> tests, TimeSpa
         {
             if (await KillsAsync(pool, test, mutant))
             {
-                _order.OnKill(mutant, _killers[mutant] = test);
+                order.OnKill(mutant, _killers[mutant] = test);
                 return;
             }
             _passed[mutant].Add(test);

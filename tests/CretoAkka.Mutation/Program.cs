@@ -16,18 +16,19 @@ if (minutes <= 0 || args.Any(argument => argument.StartsWith('-', StringComparis
 try
 {
     var deadline = Log.Elapsed + TimeSpan.FromMinutes(minutes);
-    var selection = args is [] or [_] && !args.Any(Path.Exists)
+    var selection = args is [] or [_] && !args.Any(Selection.IsPath)
         ? await Selection.ChangedSinceAsync(args.FirstOrDefault("HEAD"))
         : Selection.Of(args);
     if (selection.Files.Count == 0)
     {
-        Console.WriteLine("That selects no line of a library, so there is nothing to mutate.");
+        Console.WriteLine("No line of a library is selected. Name an earlier commit, or a folder in src.");
         return 0;
     }
 
     using var workspace = await Workspace.CreateAsync(selection);
     var tests = await Coverage.MeasureAsync(workspace);
-    Report.Print(await new MutationRun(workspace, tests, deadline).RunAsync());
+    var order = new TestOrder(workspace.Mutants, tests, selection.ChangedTests);
+    Report.Print(await new MutationRun(workspace, order, deadline).RunAsync());
     return 0;
 }
 catch (ToolException e)

@@ -21,6 +21,8 @@ internal static class Report
             Console.WriteLine($"{Score([.. file])}  {file.Key}");
         if (tried.Count < all.Count)
             Console.WriteLine($"The time sufficed for a sample of {tried.Count} of the {all.Count} mutants.");
+        if (tried.Count(verdict => verdict.Killer is null && verdict.Passed < verdict.Covering) is > 0 and var open)
+            Console.WriteLine($"{open} of the survivors have not met all their tests. More --minutes may kill them.");
         Console.WriteLine(tried.Count == 0 ? "No mutant was tried." : $"{Score(tried)}  killed in all");
     }
 

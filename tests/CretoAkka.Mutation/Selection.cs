@@ -15,6 +15,13 @@ internal sealed class Selection
 
     public IReadOnlyList<string> Files => [.. _ranges.Select(file => file.Key).Order(StringComparer.Ordinal)];
 
+    /// <summary>The test classes whose files differ from the commit.</summary>
+    public HashSet<string> ChangedTests { get; private init; } = [];
+
+    /// <summary>Returns whether an argument is meant as a path, and not as a commit.</summary>
+    public static bool IsPath(string argument) =>
+        Path.Exists(argument) || argument.StartsWith("src/", StringComparison.Ordinal);
+
     /// <summary>Selects whole folders and files.</summary>
     public static Selection Of(IEnumerable<string> paths) => new(
         from path in paths
@@ -26,8 +33,12 @@ internal sealed class Selection
     {
         var diff = await Tool.RunAsync(
             ".", "git", "diff", "--unified=0", "--no-prefix", "--no-color", "--no-ext-diff", commit, "--", "src");
-        var added = await Tool.RunAsync(".", "git", "ls-files", "--others", "--exclude-standard", "src");
-        return new(RangesOf(diff).Concat(added.Split('\n').Select(file => (file, AllLines))));
+        var added = await Tool.RunAsync(".", "git", "ls-files", "--others", "--exclude-standard");
+        var tests = await Tool.RunAsync(".", "git", "diff", "--name-only", commit, "--", "tests");
+        return new(RangesOf(diff).Concat(added.Split('\n').Select(file => (file, AllLines))))
+        {
+            ChangedTests = [.. $"{tests}\n{added}".Split('\n').Select(file => Path.GetFileNameWithoutExtension(file))],
+        };
     }
 
     /// <summary>Returns the name of the library that a file belongs to.</summary>

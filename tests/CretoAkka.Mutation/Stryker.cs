@@ -95,6 +95,7 @@ internal sealed class Stryker(string folder)
         let end = PositionOf(mutant, "end")
         let last = lines[end.Line - 1][..(end.Column - 1)]
         let text = string.Join('\n', [.. lines[(start.Line - 1)..(end.Line - 1)], last])
+        where !text[..(start.Column - 1)].EndsWith(".ConfigureAwait(", StringComparison.Ordinal)
         select new Mutant(
             $"{library}:{mutant.GetProperty("id").GetString()}", Path.GetRelativePath(Sources, file.Name),
             start.Line, end.Line, text[(start.Column - 1)..], mutant.GetProperty("replacement").GetString()!);

@@ -10,13 +10,15 @@ internal sealed partial class TestOrder
     private const double Overhead = 0.05;
 
     private const int WeightOfName = 10;
+    private const int WeightOfChange = 100;
 
     private readonly Dictionary<string, List<Test>> _byFile = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<(string File, string Test), int> _kills = [];
     private readonly ConcurrentDictionary<string, bool> _killers = new(StringComparer.Ordinal);
 
-    // A test is about a file if it covers mutants that few other tests cover, and if the two names share a word.
-    public TestOrder(List<Mutant> mutants, List<Test> tests)
+    // A test is about a file if it covers mutants that few other tests cover, if the two names share a word, and above
+    // all if it was written with the change.
+    public TestOrder(List<Mutant> mutants, List<Test> tests, IReadOnlySet<string> changedTests)
     {
         var counts = tests.SelectMany(test => test.CoveredKeys).CountBy(key => key, StringComparer.Ordinal)
             .ToDictionary(StringComparer.Ordinal);
@@ -29,8 +31,9 @@ internal sealed partial class TestOrder
                    where file.Any(test.CoveredKeys.Contains)
                    let weight = RarityOf(file.Where(test.CoveredKeys.Contains)) + RarityOf(test.CoveredKeys)
                    let isNamed = words.Overlaps(WordsOf(test.Name.Split('.')[^2]))
+                   let isChanged = changedTests.Contains(test.Name.Split('.')[^2])
                    let cost = Math.Sqrt(test.Duration.TotalSeconds + Overhead)
-                   orderby weight * (isNamed ? WeightOfName : 1) / cost descending
+                   orderby weight * (isNamed ? WeightOfName : 1) * (isChanged ? WeightOfChange : 1) / cost descending
                    select test,
             ];
         }

@@ -20,6 +20,9 @@ internal sealed class Workspace : IDisposable
     /// <summary>The names of the mutated libraries.</summary>
     public IEnumerable<string> Libraries => _assemblies.Keys;
 
+    /// <summary>The folder for the temporary files of tests, which a killed test does not delete.</summary>
+    public string Scratch => field ??= _temporary.CreateSubdirectory("tmp").FullName;
+
     private Stryker Stryker => field ??= new(_temporary.FullName);
 
     public static async Task<Workspace> CreateAsync(Selection selection)
@@ -48,7 +51,7 @@ internal sealed class Workspace : IDisposable
     {
         foreach (var files in selection.Files.GroupBy(Selection.LibraryOf, StringComparer.Ordinal))
         {
-            Log.Write($"Stryker mutates {files.Count()} files of {files.Key}.");
+            Log.Write($"Stryker mutates {files.Key}.");
             var (assembly, mutants) = await Stryker.MutateAsync(files.Key, files);
             if (!mutants.Exists(selection.Contains))
                 continue;
