@@ -53,6 +53,20 @@ public sealed class RenamedClientTests : TwoNodes
         Assert.Equal(Enumerable.Range(0, sent), Numbers);
     }
 
+    [Fact]
+    public void The_client_gets_its_replies_again_when_the_new_name_is_removed()
+    {
+        A.Circuits.AddPeer("worker", VirtualNode.AddressOf("b"));
+        Pass(1);
+
+        A.Circuits.RemovePeer("worker");
+        Pass(1);
+        _sender.Tell(1);
+        Pass(3);
+
+        Assert.Equal([1], Numbers);
+    }
+
     [Theory]
     [InlineData("c")]
     [InlineData("gone")]

@@ -64,6 +64,19 @@ public sealed class HeapGuardTests
         Assert.IsType<ProcessHeap>(new PeerCircuitsSetup().Heap);
     }
 
+    [Theory]
+    [InlineData(true, 5_000)]
+    [InlineData(false, 20_000)]
+    public void Only_the_last_try_to_read_a_message_waits_for_a_collection(bool isLastTry, long used)
+    {
+        var guard = new HeapGuard(25_600, _heap);
+        (_heap.UsedBytes, _heap.Garbage) = (20_000, 15_000);
+
+        Assert.True(guard.TryEnter(TimeSpan.Zero, isLastTry));
+
+        Assert.Equal(used, _heap.UsedBytes);
+    }
+
     [Fact]
     public void Measuring_the_real_heap_collects_its_garbage_first()
     {
@@ -83,7 +96,13 @@ public sealed class HeapGuardTests
 
         public int Collections { get; private set; }
 
-        public long MeasureLiveBytes() => UsedBytes;
+        public long Garbage { get; set; }
+
+        public long MeasureLiveBytes()
+        {
+            (UsedBytes, Garbage) = (UsedBytes - Garbage, 0);
+            return UsedBytes;
+        }
 
         public void StartCollection() => Collections++;
     }
