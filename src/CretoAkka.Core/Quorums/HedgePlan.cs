@@ -4,8 +4,8 @@ namespace CretoAkka.Core.Quorums;
 
 /// <summary>Decides which members get a request, and when. Not thread-safe.</summary>
 /// <remarks>
-/// The fastest members are asked until the expected replies would have the needed weight. No reply is expected from a
-/// member that is late or has no forecast. So without forecasts, all members are asked at once.
+/// The fastest members are asked until the expected replies would have the needed weight in each set. No reply is
+/// expected from a member that is late or has no forecast. So without forecasts, all members are asked at once.
 /// </remarks>
 internal sealed class HedgePlan
 {
@@ -40,7 +40,9 @@ internal sealed class HedgePlan
             LateAt = null;
         }
         List<int>? next = null;
-        var missing = _tally.Needed - _tally.Agreed - ExpectedWeight();
+        Span<Int128> missing = stackalloc Int128[_tally.Sets.Count];
+        for (var set = 0; set < missing.Length; set++)
+            missing[set] = _tally.Sets[set].Needed - _tally.Agreed(set) - ExpectedWeight(set);
         var wantsSpare = !_hasBegun;
         var canHedge = false;
         foreach (var member in _ranking)
@@ -48,19 +50,21 @@ internal sealed class HedgePlan
             var forecast = _forecasts[member];
             if (_isAsked[member] || !_tally.IsOpen(member))
                 continue;
-            if (missing <= 0 && !(wantsSpare && forecast.IsStale))
+            var isNeeded = IsNeeded(member, missing);
+            if (!isNeeded && !(wantsSpare && forecast.IsStale))
             {
                 canHedge = true;
                 continue;
             }
             _isAsked[member] = true;
             (next ??= []).Add(member);
-            if (missing <= 0)
+            if (!isNeeded)
                 wantsSpare = false; // One spare request lets a member win its rank back. Nobody waits for it.
             else if (forecast.Expected is not null)
             {
                 _isExpected[member] = true;
-                missing -= _tally.WeightOf(member);
+                for (var set = 0; set < missing.Length; set++)
+                    missing[set] -= _tally.Sets[set].Weights[member];
                 LateAt = Times.Max(LateAt ?? now, now + forecast.Patience);
             }
         }
@@ -69,11 +73,21 @@ internal sealed class HedgePlan
         return next ?? (IReadOnlyList<int>)[];
     }
 
-    private Int128 ExpectedWeight()
+    private bool IsNeeded(int member, ReadOnlySpan<Int128> missing)
+    {
+        for (var set = 0; set < missing.Length; set++)
+        {
+            if (missing[set] > 0 && _tally.Sets[set].Weights[member] > 0)
+                return true;
+        }
+        return false;
+    }
+
+    private Int128 ExpectedWeight(int set)
     {
         var sum = Int128.Zero;
         foreach (var member in _ranking)
-            sum += _isExpected[member] && _tally.IsOpen(member) ? _tally.WeightOf(member) : 0;
+            sum += _isExpected[member] && _tally.IsOpen(member) ? _tally.Sets[set].Weights[member] : 0;
         return sum;
     }
 }

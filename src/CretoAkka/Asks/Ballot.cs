@@ -3,7 +3,6 @@ using CretoAkka.Core.Quorums;
 using CretoAkka.Gates;
 using CretoAkka.Metrics;
 using CretoAkka.Quorums;
-using static System.FormattableString;
 
 namespace CretoAkka.Asks;
 
@@ -13,17 +12,17 @@ namespace CretoAkka.Asks;
 /// </summary>
 internal sealed class Ballot<T>
 {
-    private readonly Membership _membership;
+    private readonly Electorate _electorate;
     private readonly Member[] _members;
     private readonly AskQuorumOptions<T> _options;
     private readonly Verdict[] _verdicts;
     private readonly Responder[] _counted;
 
-    public Ballot(Membership membership, Member[] members, Int128 needed, AskQuorumOptions<T> options)
+    public Ballot(Electorate electorate, Member[] members, AskQuorumOptions<T> options)
     {
-        (_membership, _members, _options) = (membership, members, options);
+        (_electorate, _members, _options) = (electorate, members, options);
         (_verdicts, _counted) = (new Verdict[members.Length], new Responder[members.Length]);
-        Tally = new(Array.ConvertAll(members, static member => member.Weight), needed);
+        Tally = electorate.CreateTally(options);
         for (var member = 0; member < members.Length; member++)
         {
             if (members[member].WhyNotAsked is { } reason)
@@ -104,13 +103,11 @@ internal sealed class Ballot<T>
         var reasons = _members.Index().ToDictionary(m => m.Item.Name, m => ReasonOf(m.Index, plan));
         var replies = _members.Zip(_verdicts).Where(pair => pair.Second.Reply is not null)
             .ToDictionary(pair => pair.First.Name, pair => pair.Second.Reply!);
-        var (rule, model) = (_membership.Rule, MetricWords.Of(_membership.Model));
         var end = outcome == QuorumOutcome.Timeout ? "the time is up" : "they cannot reach it any more";
-        var text = Invariant($"The replies to a {TypeNames.Of(request)} have the weight {Tally.Agreed} of the needed ")
-            + Invariant($"{Tally.Needed}, and {end}. With fault-model = {model}, the quorum is {rule.Quorum} of ")
-            + Invariant($"{rule.Total}. ")
+        var text = $"The replies to a {TypeNames.Of(request)} have the weight {_electorate.DescribeWeights(Tally)}, "
+            + $"and {end}. {_electorate.DescribeQuorums()} "
             + string.Join(' ', reasons.Select(pair => $"{pair.Key}: {pair.Value.TrimEnd('.')}."));
-        return new(text, _membership.Model, reasons, replies);
+        return new(text, _electorate.Model, reasons, replies);
     }
 
     private static Verdict Thrown(object? reply, Exception e) =>
@@ -152,7 +149,7 @@ internal sealed class Ballot<T>
 internal readonly record struct Verdict(object? Reply, object? Key, string? Objection);
 
 /// <summary>One member, as a call finds it at its start.</summary>
-internal readonly record struct Member(PeerId Name, long Weight)
+internal readonly record struct Member(PeerId Name)
 {
     /// <summary>The circuit through which the member is asked.</summary>
     public CircuitGate? Gate { get; init; }

@@ -10,6 +10,18 @@ namespace CretoAkka.Quorums;
 /// <typeparam name="T">The type of the replies.</typeparam>
 public sealed record AskQuorumOptions<T>
 {
+    /// <summary>
+    /// The nodes to ask instead of the declared members, such as the replicas of a shard. This node answers only if it
+    /// is listed. Each node counts once, with its declared weight or else with 1.
+    /// </summary>
+    public IReadOnlyCollection<PeerId>? Among { get; init; }
+
+    /// <summary>
+    /// A second set of nodes that must have its quorum too, such as the next replicas of a shard that moves. A node in
+    /// both sets is asked once, and counts in both.
+    /// </summary>
+    public IReadOnlyCollection<PeerId>? AndAmong { get; init; }
+
     /// <summary>How long to wait, at most 24 days. The default is the setting <c>request-timeout</c>.</summary>
     public TimeSpan? Timeout { get; init; }
 
@@ -22,7 +34,10 @@ public sealed record AskQuorumOptions<T>
     /// </summary>
     public Func<T, object?>? AgreeOn { get; init; }
 
-    /// <summary>Returns the weight to wait for instead of the quorum, such as <c>rule => rule.Faulty + 1</c>.</summary>
+    /// <summary>
+    /// Returns the weight to wait for instead of the quorum, such as <c>rule => rule.Faulty + 1</c>. It is called for
+    /// each set of nodes.
+    /// </summary>
     public Func<QuorumRule, Int128>? Needed { get; init; }
 
     /// <summary>

@@ -15,55 +15,66 @@ public sealed class QuorumTallyModel
     private static readonly Gen<long[]> Weights =
         Gen.OneOf(Gen.Long[1, 4].Array[1, 7], Gen.Long[long.MaxValue / 2, long.MaxValue].Array[1, 7]);
 
+    // One set, or two. The bits of a member say to which of the two sets it belongs.
+    private static readonly Gen<VoterSet[]> Sets = Gen
+        .Select(Weights, Gen.Int[1, 100], Gen.Bool, Gen.Int[1, 3].Array[7])
+        .Select((weights, percent, isJoint, bits) => (isJoint ? [1, 2] : new[] { 3 })
+            .Select(set => weights.Select((weight, member) => (bits[member] & set) == 0 ? 0 : weight).ToArray())
+            .Where(set => set.Any(weight => weight > 0))
+            .Select(set => new VoterSet(set, Int128.Max(1, Sum(set, Enumerable.Range(0, set.Length)) * percent / 100)))
+            .ToArray());
+
     private static readonly Gen<(int Member, int Key)[]> Replies =
         Gen.Select(Gen.Int[0, 6], Gen.Int[Refusal, 2]).Array[0, 14];
 
     [Fact]
     public void The_tally_agrees_with_the_first_reply_of_each_member() =>
-        Gen.Select(Weights, Gen.Int[1, 100], Replies).Seeded().Sample((weights, percent, replies) =>
+        Gen.Select(Sets, Replies).Seeded().Sample((sets, replies) =>
         {
-            var tally = new QuorumTally(weights, NeededOf(weights, percent));
-            var first = new Dictionary<int, int>();
-            foreach (var (member, key) in replies.Where(reply => reply.Member < weights.Length))
+            var (tally, first) = (new QuorumTally(sets), new Dictionary<int, int>());
+            var all = Enumerable.Range(0, sets[0].Weights.Length).ToList();
+            foreach (var (member, key) in replies.Where(reply => reply.Member < all.Count))
             {
                 Apply(tally, first, member, key);
 
-                var open = Sum(weights, Enumerable.Range(0, weights.Length).Except(first.Keys));
-                var agreeing = Enumerable.Range(0, weights.Length).Where(tally.Agrees).ToList();
-                Assert.Equal(Agreed(weights, first), tally.Agreed);
-                Assert.Equal(Agreed(weights, first) >= tally.Needed, tally.IsReached);
-                Assert.Equal(Agreed(weights, first) + open < tally.Needed, tally.IsImpossible);
-                Assert.Equal(tally.Agreed, Sum(weights, agreeing));
-                Assert.InRange(agreeing.Select(one => first[one]).Distinct().Count(), 0, 1);
+                var groups = Enumerable.Range(0, 4).Select(one => first.Keys.Where(m => first[m] == one)).ToList();
+                var agreeing = all.FindAll(tally.Agrees);
+                Assert.Equal(groups.Min(group => Lack(sets, group)), Lack(sets, agreeing));
+                Assert.Equal(Lack(sets, agreeing) == 0, tally.IsReached);
+                Assert.Equal(
+                    groups.TrueForAll(group => Lack(sets, group.Concat(all.Except(first.Keys))) > 0),
+                    tally.IsImpossible);
+                Assert.Equal(sets.Select(set => Sum(set.Weights, agreeing)), sets.Select((_, i) => tally.Agreed(i)));
+                Assert.Contains(groups, group => group.Order().SequenceEqual(agreeing));
             }
         }, iter: RandomRuns.Of(5_000));
 
     [Fact]
     public void The_plan_asks_the_fastest_members_until_the_expected_replies_would_do() =>
-        Gen.Select(Weights, Gen.Int[1, 100], Gen.Int[0, 5].Array[7], Replies).Seeded().Sample(
-            (weights, percent, times, replies) =>
+        Gen.Select(Sets, Gen.Int[0, 5].Array[7], Replies).Seeded().Sample(
+            (sets, times, replies) =>
             {
-                var tally = new QuorumTally(weights, NeededOf(weights, percent));
-                var plan = new HedgePlan(tally, [.. times.Take(weights.Length).Select(ForecastOf)]);
-                var unasked = new Queue<int>(
-                    Enumerable.Range(0, weights.Length).OrderBy(m => (times[m] == 0, times[m])));
+                var (tally, all) = (new QuorumTally(sets), Enumerable.Range(0, sets[0].Weights.Length).ToList());
+                var plan = new HedgePlan(tally, [.. times.Take(all.Count).Select(ForecastOf)]);
+                var unasked = all.OrderBy(m => (times[m] == 0, times[m])).ToList();
                 var (first, expected, now) = (new Dictionary<int, int>(), new List<int>(), TimeSpan.Zero);
                 foreach (var (member, key) in replies.Prepend((int.MaxValue, 0)))
                 {
-                    if (member < weights.Length && !unasked.Contains(member))
+                    if (member < all.Count && !unasked.Contains(member))
                         Apply(tally, first, member, key);
                     else if (plan.LateAt is { } late)
                         (now, expected) = (late, []);
                     var next = new List<int>();
-                    while (Agreed(weights, first) + Sum(weights, expected.Except(first.Keys)) < tally.Needed
-                        && unasked.TryDequeue(out var fastest))
+                    var hopedFor = all.Where(tally.Agrees).Concat(expected.Except(first.Keys));
+                    foreach (var fastest in unasked.Where(m => Lack(sets, hopedFor.Append(m)) < Lack(sets, hopedFor)))
                     {
                         next.Add(fastest);
                         expected.AddRange(times[fastest] == 0 ? [] : [fastest]);
                     }
+                    unasked.RemoveAll(next.Contains);
 
                     Assert.Equal(next, plan.Next(now));
-                    Assert.True(plan.LateAt > now || unasked.Count == 0 || tally.IsReached);
+                    Assert.True(plan.LateAt > now || unasked.Count == 0 || tally.IsReached || sets.Length > 1);
                 }
             },
             iter: RandomRuns.Of(5_000));
@@ -72,7 +83,7 @@ public sealed class QuorumTallyModel
     public void One_stale_member_gets_a_spare_request_and_the_plan_waits_for_the_slowest_of_the_others()
     {
         var stale = ForecastOf(9) with { IsStale = true };
-        var plan = new HedgePlan(new([1, 1, 1, 1], 2), [stale, ForecastOf(2), stale, ForecastOf(1)]);
+        var plan = new HedgePlan(new(new VoterSet([1, 1, 1, 1], 2)), [stale, ForecastOf(2), stale, ForecastOf(1)]);
 
         Assert.Equal([3, 1, 0], plan.Next(TimeSpan.Zero));
         Assert.Equal(TimeSpan.FromSeconds(2), plan.LateAt);
@@ -83,9 +94,6 @@ public sealed class QuorumTallyModel
     private static AnswerForecast ForecastOf(int seconds) =>
         seconds == 0 ? default : new(TimeSpan.FromSeconds(seconds), TimeSpan.FromSeconds(seconds), IsStale: false);
 
-    private static Int128 NeededOf(long[] weights, int percent) =>
-        Int128.Max(1, Sum(weights, Enumerable.Range(0, weights.Length)) * percent / 100);
-
     private static void Apply(QuorumTally tally, Dictionary<int, int> first, int member, int key)
     {
         first.TryAdd(member, key);
@@ -95,9 +103,8 @@ public sealed class QuorumTallyModel
             tally.Count(member, key == 0 ? null : new[] { key });
     }
 
-    private static Int128 Agreed(long[] weights, Dictionary<int, int> first) => first
-        .Where(reply => reply.Value != Refusal).GroupBy(reply => reply.Value, reply => reply.Key)
-        .Select(group => Sum(weights, group)).DefaultIfEmpty().Max();
+    private static Int128 Lack(VoterSet[] sets, IEnumerable<int> members) =>
+        sets.Aggregate(Int128.Zero, (lack, set) => lack + Int128.Max(0, set.Needed - Sum(set.Weights, members)));
 
     private static Int128 Sum(long[] weights, IEnumerable<int> members) =>
         members.Aggregate(Int128.Zero, (sum, member) => sum + weights[member]);
