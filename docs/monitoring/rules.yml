@@ -70,16 +70,23 @@ groups:
           runbook_url: '{{ with $externalLabels.runbook }}{{ . }}{{ else }}docs/runbook.md{{ end }}#circuitopen'
 
       # Nodes that seem to be cut off count here, because the last member that runs cannot tell the difference.
+      # Where nodes have named groups, this alert and the next follow those instead of the declared members.
       - alert: QuorumLost
         expr: |
+          label_replace(max by (job, namespace) (circuit_breaker_groups{state="lost"}) > 0, "of", "groups", "", "")
+          or
           max by (job, namespace) (
             circuit_breaker_quorum_weight{part="reached"}
               - ignoring (part) circuit_breaker_quorum_weight{part="quorum"}) < 0
+            unless on (job, namespace) circuit_breaker_groups
         for: 30s
         labels:
           severity: critical
         annotations:
-          summary: "No node of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} reaches a quorum"
+          summary: >-
+            {{ if $labels.of }}A{{ else }}No{{ end }} node of
+            {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} reaches
+            {{ if $labels.of }}no quorum in {{ $value }} of its groups{{ else }}a quorum{{ end }}
           runbook_url: '{{ with $externalLabels.runbook }}{{ . }}{{ else }}docs/runbook.md{{ end }}#quorumlost'
 
       # Where nothing is tolerated at all (fewer than four nodes, byzantine) there is no slack to lose. The second part
@@ -87,7 +94,11 @@ groups:
       # node reaches a quorum: then all of them may seem to be cut off.
       - alert: QuorumAtRisk
         expr: |
-          count by (job, namespace) (
+          label_replace(
+            max by (job, namespace) (sum without (state) (circuit_breaker_groups{state=~"at-risk|lost"})) > 0,
+            "of", "groups", "", "")
+          or
+          (count by (job, namespace) (
             (instance:circuit_breaker_quorum_slack:weight <= 0
               and on (job, namespace, instance)
               sum by (job, namespace, instance) (circuit_breaker_quorum_weight{part=~"cut-off|suspected"}) > 0)
@@ -102,12 +113,15 @@ groups:
           or
           max by (job, namespace) (
             circuit_breaker_quorum_weight{part="reached"}
-              - ignoring (part) circuit_breaker_quorum_weight{part="quorum"}) < 0
+              - ignoring (part) circuit_breaker_quorum_weight{part="quorum"}) < 0)
+            unless on (job, namespace) circuit_breaker_groups
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "The group {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} tolerates not one faulty member more"
+          summary: >-
+            {{ if $labels.of }}A group of{{ else }}The group{{ end }}
+            {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} tolerates not one faulty member more
           runbook_url: '{{ with $externalLabels.runbook }}{{ . }}{{ else }}docs/runbook.md{{ end }}#quorumatrisk'
 
       # An increase is extrapolated: three openings may count as 3.2.

@@ -134,6 +134,107 @@ tests:
         alertname: CircuitOpen
         exp_alerts: []
 
+  - name: QuorumLost fires where a group is lost, although the declared members have a quorum
+    interval: 1m
+    input_series:
+      - series: 'circuit_breaker_groups{job="circuits", instance="node-1", state="lost"}'
+        values: '2x3'
+      - series: 'circuit_breaker_groups{job="circuits", instance="node-1", state="at-risk"}'
+        values: '9x3'
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-1", part="reached"}'
+        values: '7x3'
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-1", part="quorum"}'
+        values: '5x3'
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: QuorumLost
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              job: circuits
+              of: groups
+            exp_annotations:
+              summary: "A node of circuits reaches no quorum in 2 of its groups"
+              runbook_url: docs/runbook.md#quorumlost
+
+  - name: QuorumLost does not fire where all groups have a quorum, although the declared members have none
+    interval: 1m
+    input_series:
+      - series: 'circuit_breaker_groups{job="circuits", instance="node-1", state="lost"}'
+        values: '0x3'
+      - series: 'circuit_breaker_groups{job="circuits", instance="node-1", state="at-risk"}'
+        values: '9x3'
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-1", part="reached"}'
+        values: '4x3'
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-1", part="quorum"}'
+        values: '5x3'
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: QuorumLost
+        exp_alerts: []
+
+  - name: QuorumAtRisk fires where a group is at risk
+    interval: 1m
+    input_series:
+      - series: 'circuit_breaker_groups{job="circuits", instance="node-1", state="lost"}'
+        values: '0x3'
+      - series: 'circuit_breaker_groups{job="circuits", instance="node-1", state="at-risk"}'
+        values: '1x3'
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-1", part="reached"}'
+        values: '8x3'
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-1", part="quorum"}'
+        values: '5x3'
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: QuorumAtRisk
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              job: circuits
+              of: groups
+            exp_annotations:
+              summary: "A group of circuits tolerates not one faulty member more"
+              runbook_url: docs/runbook.md#quorumatrisk
+
+  - name: QuorumAtRisk stays on where that group is lost
+    interval: 1m
+    input_series:
+      - series: 'circuit_breaker_groups{job="circuits", instance="node-1", state="lost"}'
+        values: '1x3'
+      - series: 'circuit_breaker_groups{job="circuits", instance="node-1", state="at-risk"}'
+        values: '0x3'
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-1", part="reached"}'
+        values: '7x3'
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-1", part="quorum"}'
+        values: '5x3'
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: QuorumAtRisk
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              job: circuits
+              of: groups
+            exp_annotations:
+              summary: "A group of circuits tolerates not one faulty member more"
+              runbook_url: docs/runbook.md#quorumatrisk
+
+  - name: QuorumAtRisk does not fire where all groups are safe, although the declared members have no quorum
+    interval: 1m
+    input_series:
+      - series: 'circuit_breaker_groups{job="circuits", instance="node-1", state="lost"}'
+        values: '0x3'
+      - series: 'circuit_breaker_groups{job="circuits", instance="node-1", state="at-risk"}'
+        values: '0x3'
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-1", part="reached"}'
+        values: '4x3'
+      - series: 'circuit_breaker_quorum_weight{job="circuits", instance="node-1", part="quorum"}'
+        values: '5x3'
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: QuorumAtRisk
+        exp_alerts: []
+
   - name: QuorumAtRisk fires where as much is cut off as may be
     interval: 1m
     input_series:

@@ -55,7 +55,8 @@ internal sealed class CircuitSource(
                 Runbook = runbook,
                 Page = options.PagePath,
             };
-        var (peers, quorum) = (found.GetPeers(), found.GetQuorum());
+        var (peers, quorum, groups) = (found.GetPeers(), found.GetQuorum(), found.Groups.Summarize());
+        var members = QuorumJson.Of(quorum, peers.Any(peer => peer.Stats.IsSuspected), runbook);
         var areTooManyFaulty = quorum.WeightOf(quorum.Charged) > quorum.Membership?.Rule.Faulty;
         return new NodeJson(
             found.Self.Value,
@@ -63,10 +64,11 @@ internal sealed class CircuitSource(
             [.. PeerCircuits.FindAll(found.ActorSystem).Select(one => one.Instance)],
             Running: true,
             Timeline.Now,
-            QuorumJson.Of(quorum, peers.Any(peer => peer.Stats.IsSuspected), runbook),
+            groups is null || members is null ? members : members with { Alert = null, Runbook = null },
             [.. peers.Select(Read)])
         {
-            Headline = PlainWords.Headline(found.Self.Value, quorum, peers),
+            Headline = PlainWords.Headline(found.Self.Value, quorum, groups, peers),
+            Groups = GroupsJson.Of(groups),
             SeemsCutOff = !quorum.IsQuorumReached && found.SeemsCutOff,
             Runbook = runbook,
             Page = options.PagePath,

@@ -1,4 +1,5 @@
 using CretoAkka.Core.Circuits;
+using CretoAkka.Gates;
 using CretoAkka.Quorums;
 using static System.FormattableString;
 
@@ -11,8 +12,10 @@ namespace CretoAkka.Dashboard.Feeds;
 internal static class PlainWords
 {
     /// <summary>Returns the one sentence that says whom a node reaches, and who is missing.</summary>
-    public static string Headline(string node, QuorumStats quorum, IReadOnlyList<PeerReport> all)
+    public static string Headline(string node, QuorumStats quorum, GroupSummary? groups, IReadOnlyList<PeerReport> all)
     {
+        if (groups is not null)
+            return $"{node} {QuorumWords.Describe(groups)}.";
         if (quorum.Membership is { } members)
             return $"{node} {QuorumWords.Describe(members, quorum.Reached ?? 0, quorum.Missing)}.";
         var peers = all.Where(peer => !peer.IsClient).ToList(); // Clients come and go.
@@ -21,7 +24,7 @@ internal static class PlainWords
         var missing = peers.Where(peer => peer.Reach != PeerReach.Reached).Select(peer => peer.Peer).ToList();
         return Invariant($"{node} reaches {peers.Count - missing.Count} of {peers.Count} ")
             + (peers.Count == 1 ? "peer" : "peers")
-            + (missing.Count == 0 ? "." : $"; {QuorumWords.List(missing)} {(missing is [_] ? "is" : "are")} missing.");
+            + $"{QuorumWords.NameMissing(missing)}.";
     }
 
     /// <summary>Returns why an outage began.</summary>

@@ -1,7 +1,6 @@
 using Akka.Event;
 using CretoAkka.Dashboard.Feeds;
 using CretoAkka.Dashboard.Json;
-using CretoAkka.Quorums;
 using Microsoft.AspNetCore.Http;
 
 namespace CretoAkka.Dashboard.Http;
@@ -43,7 +42,7 @@ internal sealed class ControlCommands(CircuitSource source, string from, DateTim
         return new(
             reply == CommandReply.Done ? StatusCodes.Status200OK : StatusCodes.Status409Conflict,
             "",
-            new ActReplyJson(id, act, reply.ToString(), MeaningOf(reply, circuits.GetQuorum())));
+            new ActReplyJson(id, act, reply.ToString(), MeaningOf(reply, circuits)));
     }
 
     /// <summary>Runs a command of the application.</summary>
@@ -100,14 +99,16 @@ internal sealed class ControlCommands(CircuitSource source, string from, DateTim
         };
     }
 
-    private static string MeaningOf(CommandReply reply, QuorumStats quorum) => reply switch
+    private static string MeaningOf(CommandReply reply, PeerCircuits circuits) => reply switch
     {
         CommandReply.Done => "Done.",
         CommandReply.Quarantined => "Refused: the peer is quarantined. Release it first.",
-        CommandReply.BudgetSpent => $"Refused: too few members would be left for a quorum.{MissingFrom(quorum)}",
+        CommandReply.BudgetSpent => $"Refused: too few members would be left for a quorum.{MissingFrom(circuits)}",
         _ => reply.ToString(),
     };
 
-    private static string MissingFrom(QuorumStats quorum) =>
-        quorum.Missing.Count == 0 ? "" : $" Not reached now: {string.Join(", ", quorum.Missing)}.";
+    private static string MissingFrom(PeerCircuits circuits) =>
+        circuits.GetQuorum().Missing.Union(circuits.Groups.Summarize()?.Missing ?? []).ToList() is [_, ..] missing
+            ? $" Not reached now: {string.Join(", ", missing)}."
+            : "";
 }

@@ -24,6 +24,9 @@ internal sealed record NodeJson(
     /// <summary>One sentence that says whom the node reaches and needs, and who is missing.</summary>
     public required string Headline { get; init; }
 
+    /// <summary>The node's groups, or null if it has none. With groups, the declared members raise no alert.</summary>
+    public GroupsJson? Groups { get; init; }
+
     /// <summary>Whether the node's own network is the likely cause of its missing quorum.</summary>
     public bool SeemsCutOff { get; init; }
 

@@ -26,19 +26,32 @@ export class QuorumLine {
     setText(this.detail, reading.detail ?? "");
     // The last state of a node that is gone would look like the present.
     const state = stream.flow === "live" ? stream.state : null;
-    this.help.fill(state?.runbook, state?.quorum?.alert);
+    this.help.fill(state?.runbook, (state?.groups ?? state?.quorum)?.alert);
     this.draw(state);
   }
 
-  // One block a member, as wide as it weighs. The reached members come first, and only they are filled.
   draw(state) {
-    const { quorum, circuits } = state ?? {};
-    const key = JSON.stringify([quorum, circuits?.map((c) => [c.weight, c.reach])]);
+    const { quorum, groups, circuits } = state ?? {};
+    const key = JSON.stringify([quorum, groups, circuits?.map((c) => [c.weight, c.reach])]);
     if (key === this.drawn) return;
     this.drawn = key;
     this.bar.replaceChildren();
-    setHidden(this.bar, !quorum);
-    if (!quorum) return;
+    setHidden(this.bar, !quorum && !groups);
+    if (groups) this.drawGroups(groups);
+    else if (quorum) this.drawMembers(quorum, circuits);
+  }
+
+  // One block for each state, as wide as its share of the groups.
+  drawGroups({ whole, reduced, atRisk, lost }) {
+    const counts = [[whole + reduced, "safe", "closed"], [atRisk, "at risk", "half"], [lost, "lost", "open"]]
+      .filter(([count]) => count > 0);
+    this.bar.append(
+      ...counts.flatMap(([count, , tone]) => blocks([], count, tone)),
+      el("span", { class: "bar-words" }, counts.map(([count, word]) => `${count} ${word}`).join(" · ")));
+  }
+
+  // One block a member, as wide as it weighs. The reached members come first, and only they are filled.
+  drawMembers(quorum, circuits) {
     const members = circuits.filter((c) => c.weight > 0);
     const mark = el("i", { class: "mark" });
     mark.style.left = `${(100 * quorum.quorum) / quorum.total}%`;
@@ -77,19 +90,23 @@ function read(stream, hasTrouble) {
     return { verdict: "No connection", tone: "open", sentence };
   }
   if (!state) return { verdict: "Connecting", tone: "idle", sentence: "Connecting to the node." };
-  const detail = [state.instance && `This is the instance ${state.instance}.`, state.advice];
+  const detail = [state.instance && `This is the instance ${state.instance}.`, state.groups?.worst, state.advice];
   return { ...verdict(state, hasTrouble), sentence: state.headline ?? "", detail: detail.filter(Boolean).join(" ") };
 }
 
 // "Healthy" and "Degraded" are words of the health check, which looks at other things.
-function verdict({ running, quorum: q, circuits }, hasTrouble) {
+function verdict({ running, quorum, groups, circuits }, hasTrouble) {
   if (!running) return { verdict: "Down", tone: "open" };
+  if (groups?.lost > 0) return { verdict: groups.lost < groups.total ? "Groups lost" : "No quorum", tone: "open" };
+  if (groups?.atRisk > 0) return { verdict: "Quorum at risk", tone: "half" };
+  if (groups?.reduced > 0) return { verdict: "Needs attention", tone: "half" };
+  const q = groups ? null : quorum;
   if (q && q.reached < q.quorum) return { verdict: "No quorum", tone: "open" };
   if (q && q.reached < q.total && (q.alert || q.reached === q.quorum))
     return { verdict: "Quorum at risk", tone: "half" };
   const peers = withoutClients(circuits);
   if (!q && peers.length === 0) return { verdict: "No peers", tone: "idle" };
-  if (!q && !peers.some(isReached)) return { verdict: "None reached", tone: "open" };
+  if (!q && !groups && !peers.some(isReached)) return { verdict: "None reached", tone: "open" };
   if (hasTrouble || !peers.every(isReached) || q?.reached < q?.total)
     return { verdict: "Needs attention", tone: "half" };
   return { verdict: "All reached", tone: "closed" };

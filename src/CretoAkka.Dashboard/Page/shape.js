@@ -56,6 +56,8 @@ const isQuorum = isLike({
   alert: orNone(isText),
 });
 
+const isGroups = isLike({ ...all(isNumber, "total whole reduced atRisk lost"), worst: isText, alert: orNone(isText) });
+
 const isEntry = isLike({
   number: Number.isSafeInteger,
   time: isTime,
@@ -83,6 +85,7 @@ const shapes = {
     running: isSwitch,
     time: isTime,
     quorum: orNone(isQuorum),
+    groups: orNone(isGroups),
     circuits: (v) => isList(isCircuit, most)(v) && new Set(v.map((c) => c.peer)).size === v.length,
     ...all(orNone(isText), "runbook headline"),
     seemsCutOff: orNone(isSwitch),

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Quorums;
+using CretoAkka.Gates;
 using CretoAkka.Quorums;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using static System.FormattableString;
@@ -16,18 +17,20 @@ internal static class CircuitHealth
 
     public static HealthCheckResult Of(PeerCircuits circuits, bool countsServices = true)
     {
-        var (peers, quorum) = (circuits.GetPeers(), circuits.GetQuorum());
+        var (peers, quorum, groups) = (circuits.GetPeers(), circuits.GetQuorum(), circuits.Groups.Summarize());
         if (!countsServices)
-            peers = [.. peers.Where(peer => !peer.GetsOnlyCalls || quorum.WeightOf([peer.Peer]) > 0)];
+            peers = [.. peers.Where(peer => !peer.GetsOnlyCalls || circuits.Find(peer.Peer) is { IsVoter: true })];
         var data = new Dictionary<string, object>(StringComparer.Ordinal)
         {
             ["peers"] = peers.ToDictionary(p => p.Peer.Value, Word, StringComparer.Ordinal),
         };
-        var trouble = Trouble(peers, quorum);
+        var trouble = Trouble(peers, quorum, groups);
         if (circuits.Cluster.IsWeaklyUp)
             trouble = $"{WeaklyUp} {trouble}".TrimEnd();
         if (OwnTrouble(circuits) is { } own)
             return Unhealthy($"{own} {trouble}".TrimEnd(), data);
+        if (groups is not null)
+            return OfGroups(groups, trouble, data);
         if (quorum.Membership is not { } members)
             return trouble.Length == 0 ? Healthy("No peer is cut off.", data) : Degraded(trouble, data);
 
@@ -48,6 +51,15 @@ internal static class CircuitHealth
         return trouble.Length == 0 ? Healthy("No peer is cut off.", data) : Degraded(trouble, data);
     }
 
+    private static HealthCheckResult OfGroups(GroupSummary groups, string trouble, Dictionary<string, object> data)
+    {
+        (data["groups"], data["groups-lost"]) = ((long)groups.Total, (long)groups.Lost);
+        if (groups.Lost == 0)
+            return trouble.Length == 0 ? Healthy("No peer is cut off.", data) : Degraded(trouble, data);
+        var text = $"No quorum in {groups.OfAll(groups.Lost)}: {groups.LostNames}. {trouble}".TrimEnd();
+        return groups.HasAnyQuorum ? Degraded(text, data) : Unhealthy(text, data);
+    }
+
     private static string? OwnTrouble(PeerCircuits circuits) => circuits switch
     {
         { StuckTargets: [_, ..] stuck } => $"Stuck on this node: {string.Join(", ", stuck)}.",
@@ -66,19 +78,21 @@ internal static class CircuitHealth
         { Stats: var stats } => $"{stats.State}: {stats.Mode}",
     };
 
-    private static string Trouble(IReadOnlyList<PeerReport> peers, QuorumStats quorum)
+    private static string Trouble(IReadOnlyList<PeerReport> peers, QuorumStats quorum, GroupSummary? groups)
     {
-        // The sentence about a missing quorum already names the members that have failed.
-        var unnamed = peers.Where(peer =>
-            quorum.IsQuorumReached || peer.Reach == PeerReach.NotHeard || !quorum.Missing.Contains(peer.Peer));
+        // The sentence about a missing quorum of the declared members already names those that have failed.
+        var unnamed = peers.Where(peer => groups is not null
+            || quorum.IsQuorumReached || peer.Reach == PeerReach.NotHeard || !quorum.Missing.Contains(peer.Peer));
         return string.Join(' ', [
-            .. Unreceived(peers), .. Unreached(unnamed), .. Away(peers, quorum), .. Detoured(peers),
+            .. Unreceived(peers), .. Unreached(unnamed), .. Away(peers, quorum, groups), .. Detoured(peers),
             .. Quarantined(peers)
         ]);
     }
 
-    private static IEnumerable<string> Away(IReadOnlyList<PeerReport> peers, QuorumStats quorum)
+    private static IEnumerable<string> Away(IReadOnlyList<PeerReport> peers, QuorumStats quorum, GroupSummary? groups)
     {
+        if (groups?.Missing.Except(quorum.Missing).Except(peers.Select(peer => peer.Peer)).ToList() is [_, ..] unknown)
+            yield return $"In a group, but not added as a peer: {string.Join(", ", unknown)}.";
         if (quorum.Missing.Except(peers.Select(peer => peer.Peer)).ToList() is [_, ..] away)
             yield return $"Not in the cluster: {string.Join(", ", away)}.";
     }

@@ -79,7 +79,7 @@ internal static class CircuitText
     {
         if (nodes.FirstOrDefault(node => node.Runbook.Length > 0) is not { Runbook: var runbook })
             return [];
-        return nodes.Select(node => node.Quorum?.Alert).Concat(peers.Select(peer => peer.Circuit.Trouble?.Alert))
+        return nodes.Select(node => node.Alert).Concat(peers.Select(peer => peer.Circuit.Trouble?.Alert))
             .Where(alert => !string.IsNullOrEmpty(alert)).Distinct(StringComparer.Ordinal)
             .Select(alert => Printable($"what to do: {runbook}#{alert!.ToLowerInvariant()}", SentenceLength));
     }
@@ -120,9 +120,10 @@ internal static class CircuitText
     /// <summary>The headline of the node's page.</summary>
     public static string Head(NodeReading node) =>
         (node.Instance.Length == 0 ? "" : $"[{Printable(node.Instance)}] ")
-        + (node.Quorum is { } q && q.Reached < q.Quorum ? "No quorum: " : "")
+        + (node.LacksQuorum ? "No quorum: " : "")
         + Printable(node.Headline ?? HeadlineOfOlderNode(node), SentenceLength)
-        + (node.SeemsCutOff ? " It seems to be cut off." : "");
+        + (node.SeemsCutOff ? " It seems to be cut off." : "")
+        + (node.Groups?.Worst is { Length: > 0 } worst ? $" {Printable(worst, SentenceLength)}" : "");
 
     private static string HeadlineOfOlderNode(NodeReading node) => node switch
     {

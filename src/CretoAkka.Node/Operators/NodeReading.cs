@@ -29,6 +29,17 @@ internal sealed record NodeReading
 
     public QuorumReading? Quorum { get; set; }
 
+    /// <summary>Null if the node has no groups.</summary>
+    public GroupsReading? Groups { get; set; }
+
+    /// <summary>The name of the active alert about a quorum, or null if there is none.</summary>
+    [JsonIgnore]
+    public string? Alert => Groups?.Alert ?? Quorum?.Alert;
+
+    /// <summary>Whether the node reaches no quorum at all.</summary>
+    [JsonIgnore]
+    public bool LacksQuorum => Groups is { } all ? all.Lost == all.Total : Quorum?.Reached < Quorum?.Quorum;
+
     public CircuitReport[] Circuits { get; set; } = [];
 
     /// <summary>The URL of the runbook. Empty if the node's version does not report it.</summary>
@@ -67,6 +78,20 @@ internal sealed record QuorumReading
     public long Reached { get; set; }
 
     /// <summary>The name of the active alert, or null if there is none.</summary>
+    public string? Alert { get; set; }
+}
+
+/// <summary>The node's groups.</summary>
+internal sealed record GroupsReading
+{
+    public long Total { get; set; }
+
+    public long Lost { get; set; }
+
+    /// <summary>Sentences that name the worst groups. Empty if all are safe.</summary>
+    public string Worst { get; set; } = "";
+
+    /// <inheritdoc cref="QuorumReading.Alert"/>
     public string? Alert { get; set; }
 }
 

@@ -193,7 +193,7 @@ internal sealed class TableWatch(IAnsiConsole terminal) : IWatchView
         var all = _nodes.Values
             .OrderByDescending(one => one.Silence is not null)
             .ThenByDescending(one => one.Node is { Running: false })
-            .ThenByDescending(one => one.Node?.Quorum?.Alert is not null)
+            .ThenByDescending(one => one.Node?.Alert is not null)
             .Select(one => one.Silence is { } why
                 ? new Text(CircuitText.Printable(why, width), new Style(Color.Red))
                 : new Text(CircuitText.Printable(CircuitText.Head(one.Node!), width)))

@@ -1,4 +1,5 @@
 using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Quorums;
 using CretoAkka.Quorums;
 
 namespace CretoAkka.Metrics;
@@ -31,6 +32,9 @@ public sealed record NodeFacts
 
     /// <summary>The number of calls of <see cref="PeerCircuits.AskQuorum"/> that have ended, by outcome.</summary>
     public Counts<QuorumOutcome> QuorumAsks { get; init; }
+
+    /// <summary>The number of groups in each state. Null if the node has no group.</summary>
+    internal IReadOnlyDictionary<GroupState, int>? Groups { get; init; }
 
     /// <summary>
     /// The total weight of the suspected members. A suspected member is failing, but is not isolated because the

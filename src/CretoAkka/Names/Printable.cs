@@ -30,6 +30,17 @@ internal static class Printable
     public static string Shorten(string text, int maxLength = 200) =>
         Line(text.Length > maxLength ? text[..maxLength] : text);
 
+    /// <summary>Returns "a", "a and b" or "a, b and 3 more".</summary>
+    /// <param name="first">The names to show.</param>
+    /// <param name="count">The number of all names.</param>
+    public static string List(IEnumerable<string> first, int count)
+    {
+        var names = first.Select(name => Shorten(name, PeerId.MaxLength)).ToList();
+        if (count > names.Count)
+            names.Add(string.Create(CultureInfo.InvariantCulture, $"{count - names.Count} more"));
+        return names.Count < 2 ? string.Concat(names) : $"{string.Join(", ", names[..^1])} and {names[^1]}";
+    }
+
     // False for the characters that must be escaped: control and format characters (some reverse the text direction),
     // surrogates, and separators (a line break could end the log entry).
     private static bool IsVisible(char c) => char.GetUnicodeCategory(c) is not (

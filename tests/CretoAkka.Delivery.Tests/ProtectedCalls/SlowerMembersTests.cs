@@ -42,6 +42,20 @@ public sealed class SlowerMembersTests : CallingNode
         Assert.Equal(CircuitState.Closed, State);
     }
 
+    [Theory]
+    [InlineData(0.2, CircuitState.Closed)]
+    [InlineData(0.005, CircuitState.HalfOpen)]
+    public void The_members_of_a_group_are_compared_in_the_same_way(double theirLatency, CircuitState expected)
+    {
+        Start(nodes: "a");
+        A.Circuits.SetGroup("shard", ["a", "b", "c"]);
+        Run(seconds: 2, "c", theirLatency: 0.005, patience: 1, latency: 0.005);
+
+        Run(seconds: 40, "c", theirLatency, patience: 0.2, latency: 0.4);
+
+        Assert.Equal(expected, State);
+    }
+
     private void StartGroup(string? kind, string others)
     {
         Start("creto.quorum { fault-model = crash, members { a = 1, b = 1, c = 1, d = 1, e = 1 } }", "a");

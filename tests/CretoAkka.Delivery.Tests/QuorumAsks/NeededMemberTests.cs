@@ -7,11 +7,16 @@ namespace CretoAkka.Delivery.Tests.QuorumAsks;
 public sealed class NeededMemberTests : QuorumGroup
 {
     [Theory]
-    [InlineData(true, CircuitState.Closed)]
-    [InlineData(false, CircuitState.Open)]
-    public void The_penalty_is_waived_only_if_the_quorum_needs_the_member(bool isNeeded, CircuitState expected)
+    [InlineData(false, true, CircuitState.Closed)]
+    [InlineData(false, false, CircuitState.Open)]
+    [InlineData(true, true, CircuitState.Closed)]
+    [InlineData(true, false, CircuitState.Open)]
+    public void The_penalty_is_waived_only_if_the_quorum_needs_the_member(
+        bool isGroup, bool isNeeded, CircuitState expected)
     {
-        StartGroup();
+        StartGroup(isGroup ? "creto.quorum.members = null" : "");
+        if (isGroup)
+            A.Circuits.SetGroup("shard", ["a", "b", "d"]);
         Behaviours["a"] = Answer();
         Network.Nodes["c"].Kill();
         for (var stall = 0; stall < 24; stall++)

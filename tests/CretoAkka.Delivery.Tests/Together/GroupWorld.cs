@@ -42,6 +42,7 @@ internal sealed class GroupWorld : IWorld
         ["same epoch"] = (w, _) => w.Declare(w.A),
         ["new epoch"] = (w, _) => w.NewEpoch(weight: w._weight),
         ["new weights"] = (w, _) => w.NewEpoch(weight: 11 - w._weight),
+        ["the members as a group"] = (w, _) => w.A.SetGroup("all", Members.Select(name => (PeerId)name)),
         ["restart the replica"] = (w, _) => w._network.Nodes["a"].Replica.Tell(true),
         ["same settings"] = (w, _) => w.A.UpdateSettings(w.A.Settings with { }),
         ["same defaults"] = (w, _) => w.A.UpdateSettings(w.A.Settings.Default with { }),

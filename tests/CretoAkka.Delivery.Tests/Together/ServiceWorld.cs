@@ -58,6 +58,7 @@ internal sealed class ServiceWorld : IWorld
             w.Declare(Members.Append("a").Append("e").Except([n > 0 ? member : "a"]), 1),
         ["lie"] = (w, member, _) => ScriptedServices.ResultOf(() => w.A.ReportEvidence(member, default)),
         ["force"] = (w, member, n) => ScriptedServices.ResultOf(() => w.A.ForceOpen(member, Seconds(20), n > 2)),
+        ["group"] = (w, member, n) => w.A.SetGroup($"{n % 2}", ["a", member, "e"]),
         ["drop"] = (w, member, _) => w.A.RemovePeer(member),
     };
 

@@ -62,6 +62,46 @@ public sealed class HeadlineTests(Chromium chromium)
     }
 
     [ChromiumFact]
+    public async Task With_two_of_nine_nodes_dead_the_page_names_the_worst_groups_and_counts_the_rest()
+    {
+        var names = Enumerable.Range(1, 9).Select(i => $"node-{i}").ToArray();
+        using var network = new VirtualNetwork
+        {
+            Hocon = $"creto.quorum {{ fault-model = crash, members {{ {string.Join(" = 1, ", names)} = 1 }} }}",
+        };
+        Array.ForEach(names, name => network.Start(name));
+        network.Introduce();
+        await using var host = await ServeAsync(network.Nodes["node-1"]);
+        for (var shard = 0; shard < 56; shard++)
+            host.Circuits.SetGroup($"<b>shard</b>-{shard:00}", ["node-1", .. names[(1 + (shard % 7))..][..2]]);
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+        await StepAsync("All reached", "node-1 reaches a quorum in 56 of 56 groups.");
+
+        network.Nodes["node-8"].Kill();
+        await StepAsync("Quorum at risk", "node-1 reaches a quorum in 56 of 56 groups; node-8 is missing.");
+        network.Nodes["node-9"].Kill();
+        await StepAsync("Groups lost", "node-1 reaches a quorum in 48 of 56 groups; node-8 and node-9 are missing.");
+        foreach (var text in (string[])
+            ["No quorum: <b>shard</b>-06, ", "-34 and 3 more. At risk: ", "QuorumLost", "40 safe · 8 at risk · 8 lost"])
+            await Expect(page.Page.Locator("#quorum")).ToContainTextAsync(text);
+        await Expect(page.Page.Locator("#timeline")).ToContainTextAsync("Quorum lostin 8 of 56 groups");
+        await ShowWideAndNarrowAsync(page, "groups-lost");
+
+        network.Start("node-8");
+        network.Start("node-9");
+        network.Introduce();
+        await StepAsync("All reached", "node-1 reaches a quorum in 56 of 56 groups.");
+        Assert.Empty(page.Errors);
+
+        async Task StepAsync(string verdict, string headline)
+        {
+            network.Pass(Seconds(20));
+            await page.QuorumSaysAsync(headline);
+            await Expect(page.Page.Locator(".verdict")).ToContainTextAsync(verdict, Patient);
+        }
+    }
+
+    [ChromiumFact]
     public async Task A_quorum_that_returns_twice_is_dated_by_its_return_and_not_by_the_log()
     {
         using var network = new VirtualNetwork { Hocon = Members };

@@ -54,10 +54,12 @@ public sealed class MeterSpec : CircuitTestKit
     {
         Circuits.AddPeer("a");
         Circuits.SetMembership(1, [Node, "a", "b", "c"]);
+        Circuits.SetGroup("shard", [Node, "a"]);
         Circuits.ReportEvidence("a", EvidenceKind.Equivocation);
         Circuits.RecordFailure("b");
         Read();
 
+        Assert.Equal(1, Heard("circuit_breaker.groups", "state=lost"));
         Assert.Equal(PeerCatalogue.All.Count * 2 + NodeCatalogue.All.Count, _heard.Count);
         Assert.Equal(1, Heard("circuit_breaker.trips", "peer_id=a"));
         Assert.Equal(0, Heard("circuit_breaker.trips", "peer_id=b"));

@@ -1,5 +1,6 @@
 using Akka.Event;
 using CretoAkka.Core.Quorums;
+using CretoAkka.Gates;
 
 namespace CretoAkka.Quorums;
 
@@ -31,8 +32,8 @@ internal sealed class QuorumLog(ILoggingAdapter log, Action<QuorumChange, string
         log.Info("No quorum has answered yet. This node is waiting for {Members}", Names(members));
     }
 
-    /// <summary>Records that this node reaches a quorum.</summary>
-    public void OnQuorum(TimeSpan now)
+    /// <summary>Records that this node reaches a quorum: in each of its groups, or of the declared members.</summary>
+    public void OnQuorum(TimeSpan now, bool hasGroups = false)
     {
         if (!_hasHadQuorum && _hasLoggedWait)
             log.Info("A quorum has answered");
@@ -43,7 +44,9 @@ internal sealed class QuorumLog(ILoggingAdapter log, Action<QuorumChange, string
         if (outage.Began - _returnLoggedAt < FlapTime && now - backAt < FlapTime)
             return;
         var seconds = Math.Round((backAt - outage.Began).TotalSeconds, 1);
-        if (outage.IsLoss)
+        if (hasGroups)
+            log.Warning("This node reaches a quorum in each of its groups, after {Seconds} s", seconds);
+        else if (outage.IsLoss)
             log.Warning("This node has its quorum back, after {Seconds} s", seconds);
         else
             log.Warning("This node reaches a quorum, after {Seconds} s", seconds);
@@ -62,26 +65,51 @@ internal sealed class QuorumLog(ILoggingAdapter log, Action<QuorumChange, string
     /// <param name="now">The current time.</param>
     public void OnNoQuorum(Membership members, Int128 reached, List<PeerId> missing, bool seemsCutOff, TimeSpan now)
     {
-        var lostAt = _lostAt ??= now;
-        _outage?.BackAt = null;
-        if (now - lostAt < (_hasHadQuorum ? MinLoss : MinLossAtStart))
+        if (Continue(isVoter: !members.IsLearner, now) is not { } outage)
             return;
-        if (_outage is null || (_outage.Began < lostAt && now - lostAt >= FlapTime))
-            _outage = new(lostAt, isLoss: _hasHadQuorum && !members.IsLearner);
-        if (!_outage.Named.IsSupersetOf(missing))
+        if (!outage.Named.IsSupersetOf(missing))
         {
-            Warn(members, reached, Names(missing.Select(member => member.Value)), _outage.IsLoss);
-            announce(
-                _outage.IsLoss ? QuorumChange.QuorumLost : QuorumChange.NoQuorum,
-                QuorumWords.Describe(members, reached, missing),
-                _outage.Named.Count == 0 ? now - lostAt : TimeSpan.Zero);
-            _outage.Named.UnionWith(missing);
+            Warn(members, reached, Names(missing.Select(member => member.Value)), outage.IsLoss);
+            Announce(outage, QuorumWords.Describe(members, reached, missing), missing, now);
         }
-        if (!seemsCutOff || _outage.WasCutOff)
+        if (!seemsCutOff || outage.WasCutOff)
             return;
         log.Warning("{Advice}", QuorumWords.CutOff);
         announce(QuorumChange.CutOff, QuorumWords.CutOff, TimeSpan.Zero);
-        _outage.WasCutOff = true;
+        outage.WasCutOff = true;
+    }
+
+    /// <summary>Records that this node reaches no quorum in some of its groups.</summary>
+    public void OnLostGroups(GroupSummary groups, TimeSpan now)
+    {
+        if (Continue(isVoter: true, now) is not { } outage || outage.Named.IsSupersetOf(groups.MissingFromLost))
+            return;
+        log.Warning(
+            "This node reaches no quorum in {Count}: {Groups}. Bring back the missing members, or repair the links to "
+            + "them: {Members}",
+            groups.OfAll(groups.Lost), groups.LostNames, Names(groups.MissingFromLost.Select(member => member.Value)));
+        Announce(outage, $"in {groups.OfAll(groups.Lost)}: {groups.LostNames}", groups.MissingFromLost, now);
+    }
+
+    // Returns the outage, or null while it is too short to be logged.
+    private Outage? Continue(bool isVoter, TimeSpan now)
+    {
+        var lostAt = _lostAt ??= now;
+        _outage?.BackAt = null;
+        if (now - lostAt < (_hasHadQuorum ? MinLoss : MinLossAtStart))
+            return null;
+        if (_outage is null || (_outage.Began < lostAt && now - lostAt >= FlapTime))
+            _outage = new(lostAt, isLoss: _hasHadQuorum && isVoter);
+        return _outage;
+    }
+
+    private void Announce(Outage outage, string detail, IEnumerable<PeerId> missing, TimeSpan now)
+    {
+        announce(
+            outage.IsLoss ? QuorumChange.QuorumLost : QuorumChange.NoQuorum,
+            detail,
+            outage.Named.Count == 0 ? now - _lostAt!.Value : TimeSpan.Zero);
+        outage.Named.UnionWith(missing);
     }
 
     private void Warn(Membership members, Int128 reached, string missing, bool isLoss)

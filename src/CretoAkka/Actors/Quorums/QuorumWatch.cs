@@ -35,6 +35,16 @@ internal sealed class QuorumWatch(
     /// <summary>Tells the log whether this node reaches a quorum now, by the same measure as the metrics.</summary>
     public void Report(QuorumLog log, TimeSpan keepAlive)
     {
+        if (budget.Groups?.Summarize() is not { } groups)
+            ReportMembers(log, keepAlive);
+        else if (groups.Lost == 0)
+            log.OnQuorum(clock.Now, hasGroups: true);
+        else
+            log.OnLostGroups(groups, clock.Now);
+    }
+
+    private void ReportMembers(QuorumLog log, TimeSpan keepAlive)
+    {
         // Until a quorum has answered, a member may count as reached only because it has not been added yet.
         if (budget.Now.Membership is not { } members || budget.IsAwaitingMembers)
             return;

@@ -1,4 +1,5 @@
 using CretoAkka.Core.Quorums;
+using CretoAkka.Gates;
 using static System.FormattableString;
 
 namespace CretoAkka.Quorums;
@@ -19,21 +20,20 @@ internal static class QuorumWords
         var phrase = members.IsLearner
             ? Invariant($"is not a member, and {count}, of which a quorum needs {members.Rule.Quorum}")
             : Invariant($"{count}, and needs {members.Rule.Quorum}");
-        return missing.Count == 0
-            ? phrase
-            : $"{phrase}; {List(missing)} {(missing.Count == 1 ? "is" : "are")} missing";
+        return phrase + NameMissing(missing);
     }
+
+    /// <summary>Returns a phrase such as "reaches a quorum in 18 of 20 groups; b and d are missing".</summary>
+    public static string Describe(GroupSummary groups) =>
+        $"reaches a quorum in {groups.OfAll(groups.Total - groups.Lost)}{NameMissing(groups.Missing)}";
+
+    /// <summary>Returns a clause such as "; b and d are missing". Further peers are only counted.</summary>
+    public static string NameMissing(IReadOnlyCollection<PeerId> peers) => peers.Count == 0
+        ? ""
+        : $"; {Printable.List(peers.Take(MaxNamed).Select(peer => peer.Value), peers.Count)} "
+            + (peers.Count == 1 ? "is missing" : "are missing");
 
     /// <summary>Returns "members", or "votes" if the members have weights.</summary>
     public static string UnitOf(Membership members) =>
         members.Rule.Total == members.Weights.Count ? "members" : "votes";
-
-    /// <summary>Returns "a", "a and b" or "a, b and c". Further peers are only counted.</summary>
-    public static string List(IReadOnlyCollection<PeerId> peers)
-    {
-        var names = peers.Take(MaxNamed).Select(peer => Printable.Line(peer.Value)).ToList();
-        if (peers.Count > MaxNamed)
-            names.Add(Invariant($"{peers.Count - MaxNamed} more"));
-        return names.Count == 1 ? names[0] : $"{string.Join(", ", names[..^1])} and {names[^1]}";
-    }
 }

@@ -93,6 +93,9 @@ internal sealed class CircuitGate : ICircuitView
     /// <inheritdoc cref="IsolationLease.IsProvenFaulty"/>
     public bool IsProvenFaulty => _lease.IsProvenFaulty;
 
+    /// <inheritdoc cref="IsolationLease.IsVoter"/>
+    public bool IsVoter => _lease.IsVoter;
+
     /// <inheritdoc cref="PeerReport.IsClient"/>
     public bool IsClient => !Peer.TakesMessages && Peer.Role.IsClient(_lease.IsMember);
 
@@ -676,7 +679,8 @@ internal sealed class CircuitGate : ICircuitView
         {
             IsRepeated = isRepeated,
             IsExpected = isSilent && _lease.IsAwaitingMembers,
-            IsQuorumLost = !isRepeated && !_lease.IsAwaitingMembers && (isSilent || _lease.LacksQuorum),
+            IsQuorumLost = !isRepeated && _lease is { IsAwaitingMembers: false, HasGroups: false }
+                && (isSilent || _lease.LacksQuorum),
         });
         _lastRefusal = refusal;
     }

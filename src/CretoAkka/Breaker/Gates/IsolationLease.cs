@@ -33,18 +33,25 @@ internal sealed class IsolationLease(PeerId peer, SharedBudget? budget)
     public bool IsPresumedAbsent => budget?.IsPresumedAbsent(peer.Value) is true;
 
     /// <summary>
-    /// Whether the peer is a member, and the members that answer this node's calls are no quorum. Needs no lock.
+    /// Whether the members that answer this node's calls are no quorum, among the declared members or in a group, and
+    /// the peer is one of those members. Needs no gate's lock.
     /// </summary>
     public bool IsNeededForQuorum =>
-        budget?.Now.Membership is { } members
-        && members.WeightOf(peer.Value) > 0
-        && budget.Answering(members) < members.Rule.Quorum;
+        (budget?.Now.Membership is { } members && members.WeightOf(peer.Value) > 0
+            && budget.Answering(members) < members.Rule.Quorum)
+        || budget?.Groups?.Needs(peer.Value) is true;
+
+    /// <summary>Whether the peer is a declared member, or a member of a group. Needs no gate's lock.</summary>
+    public bool IsVoter => IsMember || budget?.Groups?.Contains(peer.Value) is true;
+
+    /// <summary>Whether the log tells of the groups, and not of the quorum of the declared members.</summary>
+    public bool HasGroups => budget?.Groups is { IsEmpty: false };
 
     /// <summary>
     /// Returns whether the peer is a member, and the other members may need this long for a kind of call too. A leader
-    /// that gives up after that time has probably got its quorum. Needs no lock.
+    /// that gives up after that time has probably got its quorum.
     /// </summary>
-    public bool IsUsualForMembers(TimeSpan wait, string kind) => IsMember && !(wait >= budget!.ReachedMembers()
+    public bool IsUsualForMembers(TimeSpan wait, string kind) => IsVoter && !(wait >= budget!.ReachedMembers()
         .Select(gate => kind.Length == 0 ? gate.Latency : gate.Calls.Kinds.Find(kind))
         .Max(static latency => latency?.Typical is null ? null : (TimeSpan?)latency.Timeout));
 

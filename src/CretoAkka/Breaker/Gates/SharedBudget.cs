@@ -46,6 +46,9 @@ internal sealed class SharedBudget(
     /// <inheritdoc cref="RemovedPeers"/>
     public RemovedPeers Removed { get; } = new();
 
+    /// <summary>The groups of the node. They limit only an operator's commands, and take no slots.</summary>
+    public GroupTable? Groups { get; init; }
+
     /// <summary>Whether no quorum has answered yet, as on the first nodes of a group that starts.</summary>
     public bool IsAwaitingMembers => isolation is { Awaited.Count: > 0 };
 
@@ -96,8 +99,9 @@ internal sealed class SharedBudget(
     /// <summary>Like <see cref="Reached(Membership)"/>, but without the members whose latest call failed.</summary>
     public Int128 Answering(Membership members) => Reached(members, Now, without: null, mustAnswer: true);
 
-    /// <summary>Returns the gates of the members that this node reaches.</summary>
+    /// <summary>Returns the gates of the declared members and the members of groups that this node reaches.</summary>
     public IEnumerable<CircuitGate> ReachedMembers() => (Now.Membership?.Weights.Keys ?? [])
+        .Union(Groups?.Members() ?? [])
         .Select(find).OfType<CircuitGate>().Where(static gate => gate.Reach == PeerReach.Reached);
 
     /// <summary>Returns whether this node reaches a member.</summary>
@@ -121,10 +125,13 @@ internal sealed class SharedBudget(
     // this check and together lose the quorum.
     private bool WouldLoseQuorum(in IsolationRequest request, IsolationBudget budget) =>
         request is { Rank: IsolationRank.ForcedOpen, IsOverride: false }
-        && budget.Membership is { } members
-        && members.WeightOf(request.Peer) > 0
         && find(request.Peer)?.Reach == PeerReach.Reached
-        && Reached(members, budget, without: request.Peer) < members.Rule.Quorum;
+        && LacksQuorumWithout(request.Peer, budget);
+
+    private bool LacksQuorumWithout(string peer, IsolationBudget budget) =>
+        (budget.Membership is { } members && members.WeightOf(peer) > 0
+            && Reached(members, budget, without: peer) < members.Rule.Quorum)
+        || Groups?.LacksQuorumWithout(peer, other => budget.TryGet(other, out _)) is true;
 
     private Int128 Reached(Membership members, IsolationBudget budget, string? without, bool mustAnswer = false)
     {
