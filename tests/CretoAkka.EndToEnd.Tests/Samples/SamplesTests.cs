@@ -132,13 +132,14 @@ public sealed class SamplesTests
     }
 
     [Fact]
-    public async Task The_register_works_with_a_majority_and_says_why_it_fails_without_one()
+    public async Task The_store_keeps_its_values_on_nine_processes_while_they_are_killed_and_its_shards_move()
     {
         await using var sample = BuiltSample.Start("Register");
 
         Assert.Equal(0, await sample.ExitAsync());
+        Assert.Equal(4, sample.Lines.Count(line => line.Contains("reads 200 of 200 values", StringComparison.Ordinal)));
         Assert.Matches(
-            "node-2 reads blue\nWithout node-3, node-1 reads red\nWithout node-2 either: .* node-2: it has not",
+            @"(?s)Without node-9, .*After moving 21 shards.*groups of node-1 are lost.*1 of the needed 2.* node-4: it",
             string.Join('\n', sample.Lines));
     }
 
