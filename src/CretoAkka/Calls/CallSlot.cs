@@ -377,7 +377,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     private Exception? Report(T result)
     {
         if (_caller.CanBeCanceled && MayUseToken(result))
-            OperationTokens.KeepLinked(_cancellation, _caller);
+            OperationTokens.KeepLinked(_cancellation, result, _caller);
         if (_options is not null)
             return ReportClassified(result);
         Report(Outcome.Success, FailureCause.Result, Now);

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 
 namespace CretoAkka.Calls;
 
@@ -12,6 +13,8 @@ internal static class OperationTokens
         PrivateNames.CallbacksOfToken, BindingFlags.Instance | BindingFlags.NonPublic);
 
     private static readonly FieldInfo? FirstCallback = Callbacks?.FieldType.GetField(PrivateNames.FirstCallback);
+
+    private static readonly ConditionalWeakTable<object, CancellationTokenSource> TokensOfResults = [];
 
     /// <summary>Cancels a token, whose callbacks run on the pool. Returns whether it has ever had a callback.</summary>
     public static bool Cancel(CancellationTokenSource source)
@@ -27,12 +30,17 @@ internal static class OperationTokens
     /// <summary>Passes the caller's cancellation on after its call has ended, while anything holds the token.</summary>
     /// <remarks>
     /// The caller's token may live as long as the process, so it refers to the operation's token only weakly. That
-    /// token holds the link, whose finalizer removes the callback from the caller's token.
+    /// token holds the link, whose finalizer removes the callback from the caller's token. A result that waits for a
+    /// callback may not hold the token itself, so it is made to.
     /// </remarks>
-    public static void KeepLinked(CancellationTokenSource source, CancellationToken caller) =>
+    public static void KeepLinked(CancellationTokenSource source, object? result, CancellationToken caller)
+    {
+        if (result is not null && HasCallback(source))
+            TokensOfResults.AddOrUpdate(result, source);
         source.Token.UnsafeRegister(
             static _ => { },
             new Link(caller.UnsafeRegister(CancelIfAlive, new WeakReference<CancellationTokenSource>(source))));
+    }
 
     private static void CancelIfAlive(object? weak)
     {

@@ -32,6 +32,25 @@ public sealed class LastingTokenTests : CallingNode
     }
 
     [Fact]
+    public async Task A_result_that_only_a_callback_ties_to_the_token_is_cancelled_after_a_collection_too()
+    {
+        var result = await A.Circuits.ExecuteAsync("b", Open, _caller.Token);
+        await A.Circuits.ExecuteAsync("b", Open, _caller.Token); // The call's slot keeps the latest token.
+        Collect();
+
+        await _caller.CancelAsync();
+
+        await result.Task.WaitAsync(Await.Limit);
+
+        static ValueTask<TaskCompletionSource> Open(CancellationToken token)
+        {
+            var stream = new TaskCompletionSource();
+            token.Register(stream.SetResult);
+            return new(stream);
+        }
+    }
+
+    [Fact]
     public void A_caller_that_lives_long_does_not_keep_the_streams_alive()
     {
         var streams = Enumerable.Range(0, 100).Select(_ => OpenAndForget()).ToList();
