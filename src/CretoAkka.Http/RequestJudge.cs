@@ -61,8 +61,12 @@ internal sealed class RequestJudge(PeerCircuitHandlerOptions options, ClientCall
                     : Blame(sent, uri);
             return IsRedirected(sent, uri)
                 ? Outcome.Success
-                : Download.Watch(sent, response, calls.Find(peer), options.ClassifyException);
+                : Download.Watch(sent, response, calls.Find(peer), upload is null ? options.ClassifyException : Cut);
         }
+
+        // In a duplex call, .NET breaks the response off if the request's own body fails.
+        Outcome? Cut(Exception error) =>
+            options.ClassifyException?.Invoke(error) ?? (upload.HasSourceFailed ? Outcome.Neutral : null);
 
         // A late exception may be the timeout of another handler, which is then the only sign that the peer hangs.
         bool Counts(Exception error, bool isLate) => isLate

@@ -23,7 +23,7 @@ internal sealed class Upload : IBodyObserver
     {
         (_original, _calls) = (original, calls);
         _observed = new ObservedContent(original, this);
-        if (original is StreamContent or MultipartContent)
+        if (IsOneWay(original.GetType()))
             _observed = new OneWayContent(_observed, this);
     }
 
@@ -37,13 +37,16 @@ internal sealed class Upload : IBodyObserver
         }
     }
 
+    /// <summary>Whether the request's body has thrown an exception of its own.</summary>
+    public bool HasSourceFailed { get; private set; }
+
     /// <summary>Returns the measurement for a request, or null if its body cannot keep it waiting.</summary>
     /// <param name="content">The body of the request.</param>
     /// <param name="calls">Has the clock.</param>
     /// <param name="next">The handler that gets the request next.</param>
     public static Upload? Of(HttpContent? content, ClientCalls calls, HttpMessageHandler? next) => content switch
     {
-        null or ByteArrayContent => null,
+        null or ByteArrayContent or ReadOnlyMemoryContent => null,
         OneWayContent earlier => earlier.Upload,
         _ when ContentTypes.Has(content, ContentTypes.Grpc) => null,
         _ => IsPlainStream(content) || IsFramework(next) ? new(content, calls) : null,
@@ -76,9 +79,19 @@ internal sealed class Upload : IBodyObserver
     }
 
     /// <inheritdoc/>
-    public void OnEnd(Exception? error) => OnWaiting(isWaiting: false);
+    public void OnEnd(Exception? error)
+    {
+        lock (_lock)
+        {
+            HasSourceFailed |= _waitsSince is not null && error is not (null or OperationCanceledException);
+            OnWaiting(isWaiting: false);
+        }
+    }
 
     private static bool IsPlainStream(HttpContent content) => content.GetType() == typeof(StreamContent);
+
+    private static bool IsOneWay(Type content) => content != typeof(HttpContent)
+        && (content.Assembly == typeof(HttpContent).Assembly || IsOneWay(content.BaseType!));
 
     // A handler of the application might look for the type of the content, such as a form to which it adds a field.
     private static bool IsFramework(HttpMessageHandler? handler) => handler is DelegatingHandler outer

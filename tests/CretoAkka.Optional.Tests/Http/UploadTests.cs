@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.IO.Pipelines;
 using System.Net;
 using CretoAkka.Core.Circuits;
@@ -15,7 +16,7 @@ public abstract class UploadTests(int version) : BodyTest(version)
     private readonly TaskCompletionSource _hasBody = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<int> _status = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public enum Body { Stream, Form, Custom }
+    public enum Body { Stream, Form, Compressed, Custom }
 
     public static IEnumerable<object[]> Stalls =>
         from body in Enum.GetValues<Body>()
@@ -213,6 +214,7 @@ public abstract class UploadTests(int version) : BodyTest(version)
         app.MapPost("/duplex", async (HttpContext context) =>
         {
             await context.Response.Body.FlushAsync();
+            _ = _status.Task.ContinueWith(_ => context.Abort(), TaskScheduler.Default);
             await context.Request.Body.CopyToAsync(context.Response.Body);
         });
     }
@@ -221,6 +223,7 @@ public abstract class UploadTests(int version) : BodyTest(version)
     {
         Body.Stream => new StreamContent(source) { Headers = { ContentType = new("image/png") } },
         Body.Form => new MultipartFormDataContent("boundary") { { new StreamContent(source), "file" } },
+        Body.Compressed => new GZipCompressedContent(new StreamContent(source)),
         _ => new CustomContent(source),
     };
 
@@ -232,6 +235,7 @@ public abstract class UploadTests(int version) : BodyTest(version)
         [InlineData(Body.Custom, true)]
         [InlineData(Body.Stream, false)]
         [InlineData(Body.Form, false)]
+        [InlineData(Body.Compressed, false)]
         public async Task Only_a_custom_body_is_duplex_as_without_the_handler(Body body, bool isDuplex)
         {
             using var client = Client(Handler());
@@ -249,7 +253,33 @@ public abstract class UploadTests(int version) : BodyTest(version)
             Assert.Equal(isDuplex, sent.IsCompleted);
 
             source.End();
-            Assert.Contains("bytes", await (await sent).Content.ReadAsStringAsync(), StringComparison.Ordinal);
+            var echo = await (await sent).Content.ReadAsStreamAsync();
+            using var reader = new StreamReader(
+                body == Body.Compressed ? new GZipStream(echo, CompressionMode.Decompress) : echo);
+            Assert.Contains("bytes", await reader.ReadToEndAsync(), StringComparison.Ordinal);
+        }
+
+        [Theory]
+        [InlineData(true, 0)]
+        [InlineData(false, 1)]
+        public async Task A_duplex_call_that_breaks_off_is_a_failure_unless_its_own_body_broke(bool isOwn, int failures)
+        {
+            using var client = Client(Handler());
+            var source = new Source();
+            using var request = new HttpRequestMessage(HttpMethod.Post, "/duplex")
+            {
+                Content = new CustomContent(source), Version = new(2, 0), VersionPolicy = client.DefaultVersionPolicy,
+            };
+            using var response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+            var text = response.Content.ReadAsStringAsync();
+
+            if (isOwn)
+                source.Break();
+            else
+                _status.SetResult(0);
+
+            await Assert.ThrowsAsync<HttpRequestException>(() => text);
+            Assert.Equal(failures, Stats.Failures);
         }
     }
 
@@ -275,6 +305,8 @@ public abstract class UploadTests(int version) : BodyTest(version)
         public override long Position { get => _bytes.Position; set => throw new NotSupportedException(); }
 
         public void End() => _ended.SetResult();
+
+        public void Break() => _ended.SetException(new IOException("The user has gone."));
 
         public override async ValueTask<int> ReadAsync(
             Memory<byte> buffer, CancellationToken cancellationToken = default)
