@@ -121,17 +121,9 @@ internal static class CircuitText
     public static string Head(NodeReading node) =>
         (node.Instance.Length == 0 ? "" : $"[{Printable(node.Instance)}] ")
         + (node.LacksQuorum ? "No quorum: " : "")
-        + Printable(node.Headline ?? HeadlineOfOlderNode(node), SentenceLength)
+        + Printable(node.Headline, SentenceLength)
         + (node.SeemsCutOff ? " It seems to be cut off." : "")
         + (node.Groups?.Worst is { Length: > 0 } worst ? $" {Printable(worst, SentenceLength)}" : "");
-
-    private static string HeadlineOfOlderNode(NodeReading node) => node switch
-    {
-        { Running: false } => $"{node.Node} is down.",
-        { Quorum: { } q } => Text($"{node.Node} reaches {q.Reached} of {q.Total} members, and needs {q.Quorum}."),
-        { Circuits.Length: 1 } => $"{node.Node} has 1 peer.",
-        _ => Text($"{node.Node} has {node.Circuits.Length} peers."),
-    };
 
     private static string Percent(double share) => Text($"{Math.Floor(share * 1000) / 10:0.#} %");
 

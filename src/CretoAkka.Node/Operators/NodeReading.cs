@@ -22,8 +22,8 @@ internal sealed record NodeReading
 
     public DateTimeOffset Time { get; set; }
 
-    /// <summary>The sentence at the top of the node's page. Null if the node's version does not report it.</summary>
-    public string? Headline { get; set; }
+    /// <summary>The sentence at the top of the node's page.</summary>
+    public string Headline { get; set; } = "";
 
     public bool SeemsCutOff { get; set; }
 
