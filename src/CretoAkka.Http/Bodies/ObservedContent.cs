@@ -82,7 +82,7 @@ internal sealed class ObservedContent : HttpContent
     }
 }
 
-/// <summary>Follows the transfer of a body. Its source is the peer for a response, and the caller for a request.</summary>
+/// <summary>Follows the transfer of a body. Its source is the peer, or for a request the caller.</summary>
 internal interface IBodyObserver
 {
     /// <summary>Called when the transfer begins or ceases to wait for the source.</summary>
