@@ -36,6 +36,8 @@ public sealed record NodeFacts
     /// <summary>The number of groups in each state. Null if the node has no group.</summary>
     internal IReadOnlyDictionary<GroupState, int>? Groups { get; init; }
 
+    internal bool HasQuorumInAnyGroup => Groups is not null && Groups[GroupState.Lost] < Groups.Values.Sum();
+
     /// <summary>
     /// The total weight of the suspected members. A suspected member is failing, but is not isolated because the
     /// isolation budget does not allow it.

@@ -47,6 +47,15 @@ public sealed class GroupViewTests : IDisposable
     }
 
     [Fact]
+    public async Task The_alerts_do_not_take_a_node_for_cut_off_while_one_of_its_groups_has_a_quorum()
+    {
+        await using var views = await StartAsync(Members);
+
+        Assert.Contains("circuit_breaker_local_isolation 0", (await ReadAsync(views, "n3", "n4", "n5", "n6")).Scrape);
+        Assert.Contains("circuit_breaker_local_isolation 1", (await ReadAsync(views, "n1", "n2")).Scrape);
+    }
+
+    [Fact]
     public async Task A_member_that_was_never_added_is_named_and_the_gauge_ends_with_the_last_group()
     {
         await using var views = await StartAsync(Members);
