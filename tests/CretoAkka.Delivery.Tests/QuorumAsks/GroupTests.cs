@@ -1,5 +1,6 @@
 using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Quorums;
 
 namespace CretoAkka.Delivery.Tests.QuorumAsks;
 
@@ -117,6 +118,25 @@ public sealed class GroupTests : QuorumGroup
         A.Circuits.RemovePeer("e");
 
         Assert.Equal("left 1, right 2 e", Groups);
+    }
+
+    [Theory]
+    [InlineData("", "b")]
+    [InlineData("", "never-added")]
+    [InlineData(NoMembers, "b")]
+    [InlineData(NoMembers, "never-added")]
+    public void A_member_without_an_address_stays_missing_when_it_is_sent_a_message(string hocon, string member)
+    {
+        StartGroups(hocon);
+        A.Circuits.SetGroup("left", ["a", member, "c"]);
+        A.Circuits.RemovePeer("b");
+
+        A.Circuits.Send(member, "heartbeat");
+        Pass(5);
+
+        Assert.Equal($"left 0 {member}, right 1", Groups);
+        Assert.NotEqual(PeerReach.Reached, A.Circuits.FindPeer(member)?.Reach);
+        Assert.Equal(CommandReply.BudgetSpent, A.Circuits.ForceOpen("c"));
     }
 
     [Fact]

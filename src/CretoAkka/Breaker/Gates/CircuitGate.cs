@@ -96,6 +96,9 @@ internal sealed class CircuitGate : ICircuitView
     /// <inheritdoc cref="IsolationLease.IsVoter"/>
     public bool IsVoter => _lease.IsVoter;
 
+    /// <inheritdoc cref="IsolationLease.IsInGroup"/>
+    public bool IsInGroup => _lease.IsInGroup;
+
     /// <inheritdoc cref="PeerReport.IsClient"/>
     public bool IsClient => !Peer.TakesMessages && Peer.Role.IsClient(_lease.IsMember);
 

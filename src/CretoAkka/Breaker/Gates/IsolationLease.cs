@@ -42,7 +42,10 @@ internal sealed class IsolationLease(PeerId peer, SharedBudget? budget)
         || budget?.Groups?.Needs(peer.Value) is true;
 
     /// <summary>Whether the peer is a declared member, or a member of a group. Needs no gate's lock.</summary>
-    public bool IsVoter => IsMember || budget?.Groups?.Contains(peer.Value) is true;
+    public bool IsVoter => IsMember || IsInGroup;
+
+    /// <summary>Whether the peer is a member of a group. Needs no gate's lock.</summary>
+    public bool IsInGroup => budget?.Groups?.Contains(peer.Value) is true;
 
     /// <summary>Whether the log tells of the groups, and not of the quorum of the declared members.</summary>
     public bool HasGroups => budget?.Groups is { IsEmpty: false };

@@ -3,7 +3,7 @@ using CretoAkka.Quorums;
 
 namespace CretoAkka.Gates;
 
-/// <summary>Tells from a peer's circuit and its sessions whether and how this node reaches it. Takes no lock.</summary>
+/// <summary>Tells from a peer's circuit and sessions whether and how it is reached. Takes no gate's lock.</summary>
 internal static class Reachability
 {
     extension(CircuitGate gate)
@@ -16,8 +16,9 @@ internal static class Reachability
             _ when gate.Peer is { IsPinged: true, Liveness.LastAckAt: null } => PeerReach.NotHeard,
             { Mode: not CircuitMode.Automatic }
                 when gate.Peer.Liveness.Timeouts >= gate.Peer.Settings.Circuit.FailureThreshold => PeerReach.NotHeard,
-            _ when gate.IsPresumedAbsent && gate.Peer is { TakesMessages: false, HealthCheck: null }
-                && gate.Latency.LastAnswer is null => PeerReach.NotHeard,
+            _ when gate is { Peer: { TakesMessages: false, HealthCheck: null }, Latency.LastAnswer: null }
+                && (gate.IsPresumedAbsent || gate is { Peer.Role.IsHeld: false, IsInGroup: true }) =>
+                PeerReach.NotHeard,
             _ => PeerReach.Reached,
         };
 
