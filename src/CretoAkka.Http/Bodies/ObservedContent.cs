@@ -35,7 +35,7 @@ internal sealed class ObservedContent : HttpContent
         }
         catch (Exception e)
         {
-            _observer.OnEnd(e);
+            EndCopy(e, cancellationToken);
             throw;
         }
         _observer.OnEnd(error: null);
@@ -50,7 +50,7 @@ internal sealed class ObservedContent : HttpContent
         }
         catch (Exception e)
         {
-            _observer.OnEnd(e);
+            EndCopy(e, cancellationToken);
             throw;
         }
         _observer.OnEnd(error: null);
@@ -79,6 +79,14 @@ internal sealed class ObservedContent : HttpContent
     {
         _observer.OnWaiting(isWaiting: true);
         return new(destination, _observer);
+    }
+
+    // A copy that was cancelled has not failed at its source, even if it was waiting for it.
+    private void EndCopy(Exception error, CancellationToken token)
+    {
+        if (token.IsCancellationRequested)
+            _observer.OnWaiting(isWaiting: false);
+        _observer.OnEnd(error);
     }
 }
 

@@ -56,7 +56,7 @@ internal sealed class Upload : IBodyObserver
     public void Begin(HttpRequestMessage request)
     {
         lock (_lock)
-            (_startedAt, _waited, _waitsSince) = (_calls.Now, TimeSpan.Zero, null);
+            (_startedAt, _waited, _waitsSince, HasSourceFailed) = (_calls.Now, TimeSpan.Zero, null, false);
         request.Content = _observed;
     }
 
@@ -83,7 +83,7 @@ internal sealed class Upload : IBodyObserver
     {
         lock (_lock)
         {
-            HasSourceFailed |= _waitsSince is not null && error is not (null or OperationCanceledException);
+            HasSourceFailed |= _waitsSince is not null && error is not null;
             OnWaiting(isWaiting: false);
         }
     }

@@ -260,9 +260,10 @@ public abstract class UploadTests(int version) : BodyTest(version)
         }
 
         [Theory]
-        [InlineData(true, 0)]
-        [InlineData(false, 1)]
-        public async Task A_duplex_call_that_breaks_off_is_a_failure_unless_its_own_body_broke(bool isOwn, int failures)
+        [InlineData(typeof(IOException), 0)]
+        [InlineData(typeof(OperationCanceledException), 0)]
+        [InlineData(null, 1)]
+        public async Task A_duplex_call_that_breaks_off_is_a_failure_unless_its_own_body_broke(Type? own, int failures)
         {
             using var client = Client(Handler());
             var source = new Source();
@@ -273,8 +274,8 @@ public abstract class UploadTests(int version) : BodyTest(version)
             using var response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
             var text = response.Content.ReadAsStringAsync();
 
-            if (isOwn)
-                source.Break();
+            if (own is not null)
+                source.Break((Exception)Activator.CreateInstance(own)!);
             else
                 _status.SetResult(0);
 
@@ -306,7 +307,7 @@ public abstract class UploadTests(int version) : BodyTest(version)
 
         public void End() => _ended.SetResult();
 
-        public void Break() => _ended.SetException(new IOException("The user has gone."));
+        public void Break(Exception error) => _ended.SetException(error);
 
         public override async ValueTask<int> ReadAsync(
             Memory<byte> buffer, CancellationToken cancellationToken = default)
