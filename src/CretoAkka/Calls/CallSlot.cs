@@ -508,7 +508,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         var (now, usesToken) = (Gate.Now, OperationTokens.Cancel(_cancellation));
         var end = NodeClock.SaturatingAdd(now, MaxWaitForOperation);
         _waitsUntil = usesToken ? end : Times.Min(end, _hasTimedOut ? now : LatestDeadline(now));
-        _warnsAt = NodeClock.SaturatingAdd(now, WarnAfter);
+        _warnsAt = usesToken ? NodeClock.SaturatingAdd(now, WarnAfter) : TimeSpan.MaxValue;
         // With this fence, either the thread that ends the operation finds the reason, or this thread sees the end.
         Interlocked.Exchange(ref _withheld, reason);
         if (_options?.WaitsForOperation is not null || _hasOperationEnded || now >= _waitsUntil)

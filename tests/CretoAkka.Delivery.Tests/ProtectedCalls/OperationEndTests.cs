@@ -34,7 +34,6 @@ public sealed class OperationEndTests : CallingNode
     [Theory]
     [InlineData(Token.RegisteredEarlier, null, 15)]
     [InlineData(Token.RegisteredEarlier, 1, 6)]
-    [InlineData(Token.Ignored, 1, 6)]
     public void The_log_warns_once_when_operations_have_ignored_their_tokens_for_five_seconds(
         Token use, int? cancelAfter, int warnsAfter)
     {
@@ -48,6 +47,17 @@ public sealed class OperationEndTests : CallingNode
 
         Assert.Single(A.Warnings);
         Assert.All(calls, call => Assert.True(call.IsCompleted));
+    }
+
+    [Fact]
+    public void An_operation_that_never_uses_its_token_causes_no_warning_because_the_timeout_holds()
+    {
+        var call = Begin(Token.Ignored, cancelAfter: 1);
+
+        Pass(10.5);
+
+        Assert.True(call.IsCanceled);
+        Assert.Empty(A.Warnings);
     }
 
     [Fact]
