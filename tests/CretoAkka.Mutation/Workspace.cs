@@ -6,7 +6,7 @@ internal sealed class Workspace : IDisposable
     private static readonly string[] TestProjects =
     [
         "CretoAkka.Core.Tests", "CretoAkka.Sockets.Tests", "CretoAkka.Delivery.Tests", "CretoAkka.Tests",
-        "CretoAkka.Optional.Tests",
+        "CretoAkka.Optional.Tests", "CretoAkka.Demo.Tests",
     ];
 
     private readonly DirectoryInfo _temporary = Directory.CreateTempSubdirectory("creto-mutate-");
