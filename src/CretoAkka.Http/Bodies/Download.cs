@@ -36,9 +36,10 @@ internal sealed class Download : IBodyObserver
         HttpRequestMessage request, HttpResponseMessage response, CircuitGate? gate,
         Func<Exception, Outcome?>? classify)
     {
-        if (gate is null || !MayBeCutOff(request, response))
+        var hasLength = response.Content.Headers.NonValidated.TryGetValues("Content-Length", out var length);
+        if (gate is null || length.ToString() == "0" || !MayBeCutOff(request, response))
             return Outcome.Success;
-        var download = new Download(gate, response.Content.Headers.NonValidated.Contains("Content-Length"), classify);
+        var download = new Download(gate, hasLength, classify);
         response.Content = new ObservedContent(response.Content, download);
         return download._decides ? Outcome.Neutral : Outcome.Success;
     }
