@@ -18,6 +18,7 @@ public sealed class LastingTokenTests : CallingNode
     [InlineData("returned", 0.01)]
     [InlineData("asynchronous", 0.01)]
     [InlineData("kept elsewhere", 0.01)]
+    [InlineData("nothing", 0.01)]
     public void The_stream_ends_with_its_caller_and_not_with_the_timeout(string stream, double seconds)
     {
         var call = A.Circuits.ExecuteAsync("b", token => OpenAsync(stream, seconds, token), _caller.Token);
@@ -98,7 +99,7 @@ public sealed class LastingTokenTests : CallingNode
         return new(stream);
     }
 
-    private async Task<object> OpenAsync(string stream, double seconds, CancellationToken token)
+    private async Task<object?> OpenAsync(string stream, double seconds, CancellationToken token)
     {
         _token = token;
         if (seconds > 0)
@@ -107,6 +108,7 @@ public sealed class LastingTokenTests : CallingNode
         {
             "returned" => new CancellationTokenSource(),
             "asynchronous" => AsyncEnumerable.Range(0, 3).GetAsyncEnumerator(CancellationToken.None),
+            "nothing" when token.Register(() => { }) != default => null,
             _ => token.Register(() => { }) != default,
         };
     }

@@ -14,6 +14,7 @@ public abstract class DownloadTests(int version) : BodyTest(version)
     private const string Sized = "/body?length=8", Chunked = "/body", Events = "/body?type=text/event-stream";
 
     private readonly Channel<bool> _cuts = Channel.CreateUnbounded<bool>();
+    private readonly TaskCompletionSource _aborted = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public enum Reader { Stream, BlockingStream, Buffer, BlockingCopy }
 
@@ -129,14 +130,17 @@ public abstract class DownloadTests(int version) : BodyTest(version)
         await caller.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => reading);
         await Assert.ThrowsAsync<HttpRequestException>(() => lost.Content.CopyToAsync(fullDisk.Writer.AsStream()));
+        using var blocking = await OpenAsync(client, Sized);
+        Assert.Throws<HttpRequestException>(() => blocking.Content.CopyTo(fullDisk.Writer.AsStream(), null, default));
 
-        Assert.Equal((2, 2), (Stats.Successes, Outcomes));
+        Assert.Equal((3, 3), (Stats.Successes, Outcomes));
     }
 
     [Theory]
     [InlineData("disposes the response")]
     [InlineData("disposes the stream")]
     [InlineData("asks only for the headers")]
+    [InlineData("gets an empty body")]
     [InlineData("reads for long")]
     public async Task After_a_failure_a_caller_need_not_read_a_whole_body_to_end_the_run(string caller)
     {
@@ -148,7 +152,7 @@ public abstract class DownloadTests(int version) : BodyTest(version)
             {
                 Version = client.DefaultRequestVersion, VersionPolicy = client.DefaultVersionPolicy,
             })
-            : await OpenAsync(client, Sized);
+            : await OpenAsync(client, caller == "gets an empty body" ? "/empty" : Sized);
         Pass(1);
         if (caller == "disposes the response")
             response.Dispose();
@@ -158,6 +162,47 @@ public abstract class DownloadTests(int version) : BodyTest(version)
             await (await response.Content.ReadAsStreamAsync()).ReadExactlyAsync(new byte[1]);
 
         Assert.Equal(2, Stats.Successes);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Disposing_a_response_or_its_stream_ends_the_request_on_the_server(bool isStream)
+    {
+        var sockets = new SocketsHttpHandler { UseProxy = false, MaxResponseDrainSize = 0 };
+        using var client = Client(new PeerCircuitHandler(Circuits) { InnerHandler = sockets });
+        var response = await OpenAsync(client, Sized);
+
+        (isStream ? await response.Content.ReadAsStreamAsync() : (IDisposable)response).Dispose();
+
+        await _aborted.Task.WaitAsync(Await.Limit);
+        GC.KeepAlive(response);
+        Assert.Equal(0, Stats.Failures);
+    }
+
+    [Fact]
+    public async Task After_a_failure_the_end_of_a_body_counts_at_once_and_an_empty_read_is_no_end()
+    {
+        using var client = Client(Handler());
+        await GetAsync(client, Sized, isCut: true);
+        using var response = await OpenAsync(client, Sized);
+        var body = await response.Content.ReadAsStreamAsync();
+
+        Assert.Equal((0, 1), (await body.ReadAsync(Memory<byte>.Empty), Stats.Successes));
+        _cuts.Writer.TryWrite(false);
+        await body.CopyToAsync(Stream.Null);
+
+        Assert.Equal(2, Stats.Successes);
+    }
+
+    [Fact]
+    public async Task A_body_that_is_cut_off_after_a_redirect_to_another_host_is_no_failure_of_the_peer()
+    {
+        using var client = Client(Handler());
+
+        Assert.Equal("True False", await GetAsync(client, "/elsewhere", isCut: true));
+
+        Assert.Equal((1, 0), (Stats.Successes, Stats.Failures));
     }
 
     [Fact]
@@ -192,10 +237,14 @@ public abstract class DownloadTests(int version) : BodyTest(version)
         Assert.Equal("halfrest", await response.Content.ReadAsStringAsync());
     }
 
-    protected override void Map(WebApplication app) =>
+    protected override void Map(WebApplication app)
+    {
+        app.MapGet("/empty", () => Results.Bytes([]));
+        app.MapGet("/elsewhere", (HttpRequest from) => Results.Redirect($"http://localhost:{from.Host.Port}{Sized}"));
         app.MapGet("/body", async (HttpContext context, int? length, string? type) =>
         {
             (context.Response.ContentLength, context.Response.ContentType) = (length, type ?? "text/plain");
+            context.RequestAborted.Register(() => _aborted.TrySetResult());
             var isCut = _cuts.Reader.ReadAsync(context.RequestAborted);
             await context.Response.WriteAsync("half");
             if (await isCut)
@@ -203,6 +252,7 @@ public abstract class DownloadTests(int version) : BodyTest(version)
             else
                 await context.Response.WriteAsync("rest");
         });
+    }
 
     private static Task<HttpResponseMessage> OpenAsync(HttpClient client, string path) =>
         client.GetAsync(path, HttpCompletionOption.ResponseHeadersRead);

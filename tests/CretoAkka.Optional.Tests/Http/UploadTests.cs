@@ -46,6 +46,7 @@ public abstract class UploadTests(int version) : BodyTest(version)
     [InlineData(1.2, 0)]
     public async Task A_timeout_counts_if_the_peer_has_had_at_least_half_of_the_time(double stall, int failures)
     {
+        Pass(100);
         using var client = Client(Handler());
         var source = new Source();
         var upload = client.PostAsync("/hold", new StreamContent(source));
