@@ -49,7 +49,8 @@ internal sealed class MutationRun(Workspace workspace, TestOrder order, TimeSpan
             if (Covering(mutant).Count() > Few)
                 return TryAsync(pool, mutant, Covering(mutant).Except(_passed[mutant]), share);
             pool.Dispose();
-            return TryAsync(pool, mutant, Covering(mutant).Union(order.Of(mutant.File).Take(Few)), share);
+            var untriedFirst = Covering(mutant).OrderBy(_passed[mutant].Contains);
+            return TryAsync(pool, mutant, untriedFirst.Union(order.Of(mutant.File).Take(Few)), share);
         });
         Log.Write("Done.");
         return [.. mutants.Select(VerdictOn)];
