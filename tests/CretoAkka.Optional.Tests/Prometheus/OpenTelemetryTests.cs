@@ -31,6 +31,7 @@ public sealed class OpenTelemetryTests
         using var system = ActorSystem.Create("told", "akka.loglevel = ERROR");
         var circuits = PeerCircuits.Get(system);
         circuits.SetMembership(1, ["told", "a", "b", "c"]);
+        circuits.SetGroup("shard", ["told", "a"]);
         var port = FreePort();
         using var exporter = Sdk.CreateMeterProviderBuilder()
             .AddMeter(CircuitTelemetry.Name)
