@@ -96,6 +96,43 @@ public sealed class KeyChangeTests : QuorumGroup
     }
 
     [Fact]
+    public void A_session_outlasts_the_change_of_its_key_and_a_later_change_of_another()
+    {
+        var (old, next) = (Network.Authenticators("b")!, CreateKey("b"));
+        var (changing, renewed) = (new ChangingKey { Current = old }, Network.Authenticators("b")!);
+        Network.Authenticators = _ => changing;
+        StartMember("b");
+        Pass(5);
+        Keys["a"].SetPublicKey("b", next);
+        changing.Current = renewed;
+        Pass(30);
+
+        Keys["a"].SetPublicKey("f", CreateKey("f"));
+        Exchange(seconds: 0.1);
+
+        Assert.Equal(["a", "b"], Asked.Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void The_sessions_of_a_stolen_key_leave_room_for_the_first_one_of_its_replacement()
+    {
+        for (var i = 0; i <= 256; i++)
+        {
+            StartMember("b");
+            Exchange(seconds: 0.1);
+        }
+        Assert.Contains(A.Warnings, line => line.Contains("no further session", StringComparison.Ordinal));
+        Asked.Clear();
+
+        Keys["a"].SetPublicKey("b", CreateKey("b"));
+        StartMember("b");
+        Exchange(seconds: 3);
+
+        Assert.Contains("a", Asked, StringComparer.Ordinal);
+    }
+
+    [Fact]
     public void The_change_of_another_key_disturbs_no_session()
     {
         for (var i = 0; i < 50; i++)

@@ -64,14 +64,22 @@ public sealed class WatchedSenderTests : TwoNodes
         Assert.Equal([Ended, Ended], _seen);
     }
 
-    [Fact]
-    public void The_watch_on_a_client_ends_when_its_next_process_sends_anything()
+    [Theory]
+    [InlineData("a")]
+    [InlineData("elsewhere")]
+    public void The_watch_on_a_client_ends_when_its_next_process_sends_anything(string host)
     {
         Subscribe("client");
         A.Kill();
+        B.System.EventStream.Publish(new Akka.Remote.DisassociatedEvent(
+            ActorPath.Parse(VirtualNode.AddressOf("b")).Address,
+            ActorPath.Parse(VirtualNode.AddressOf("a")).Address,
+            inbound: true));
+        Pass(1);
 
-        Network.Start("a").Circuits.AddPeer("b", VirtualNode.AddressOf("b"));
-        Tell("hello", A.Replica);
+        var next = Network.Start(host, hocon: "creto.node = a");
+        next.Circuits.AddPeer("b", VirtualNode.AddressOf("b"));
+        next.Circuits.GetActor("b").Tell("hello", next.Replica);
         Pass(20);
 
         Assert.Equal([Ended], _seen);

@@ -45,6 +45,7 @@ public sealed class SlowSignerTests : AuthenticNetworkTest
         _signsIn = Ms(50);
         Send(hellos[1]);
         Network.Pass(Ms(160));
+        var answered = Network.LogOf<Welcome>("b").Count;
 
         Send(hellos[0]);
         Send(hellos[1]);
@@ -52,7 +53,7 @@ public sealed class SlowSignerTests : AuthenticNetworkTest
         Network.Pass(Ms(20));
 
         Assert.Single(hellos.DistinctBy(hello => hello.Nonce));
-        Assert.Contains(Network.LogOf<Welcome>("b"), sent => sent.What.Ping == hellos[2].Ping);
+        Assert.Contains(Network.LogOf<Welcome>("b").Skip(answered), sent => sent.What.Ping == hellos[2].Ping);
 
         void Send(Hello hello) => a.Send("b", hello, a.Circuits.Find(B)!.Peer.Actor);
     }

@@ -1,3 +1,5 @@
+using Akka.Actor;
+using CretoAkka.Sessions;
 using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Restarts;
@@ -51,6 +53,37 @@ public sealed class VanishedProcessTests : IDisposable
 
         Restart();
         _network.Pass(Seconds(20));
+
+        Assert.Empty(Drops);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_check_ends_with_its_connection_or_when_the_peer_moves(bool moves)
+    {
+        var a = _network.Nodes["a"].Circuits;
+        _network.Nodes["b"].IsPaused = true;
+        _network.Pass(Seconds(1), GreetAsCopy);
+
+        if (moves)
+            a.UpdatePeer("b", VirtualNode.AddressOf("c"));
+        else
+            a.Find("b")!.Peer.Actor.Tell(new ChannelProtocol.AssociationChanged(IsConnected: false));
+        _network.Pass(Seconds(20));
+
+        Assert.Empty(Drops);
+    }
+
+    [Fact]
+    public void An_idle_peer_is_asked_before_it_loses_its_connection_to_a_copy()
+    {
+        foreach (var name in new[] { "a", "b" })
+            _network.Start(name, hocon: "creto.session.keep-alive = 1h");
+        _network.Introduce();
+        _network.Pass(Seconds(3));
+
+        _network.Pass(Seconds(20), GreetAsCopy);
 
         Assert.Empty(Drops);
     }

@@ -82,10 +82,12 @@ public sealed class LackOfMemoryTests : IDisposable
         Assert.Equal(Enumerable.Range(0, 12), _numbers);
     }
 
-    [Fact]
-    public void A_message_waits_while_the_backlog_of_another_peer_shrinks()
+    [Theory]
+    [InlineData("1s")]
+    [InlineData("1h")]
+    public void A_message_waits_while_the_backlog_of_another_peer_shrinks(string keepAlive)
     {
-        StartBesideBacklog(cost: 10);
+        StartBesideBacklog(cost: 10, keepAlive: keepAlive);
 
         _network.PassUntil(() => _numbers.Count == 9, Seconds(100));
         Heap.Room = 100;
@@ -120,10 +122,28 @@ public sealed class LackOfMemoryTests : IDisposable
         Assert.Equal(1, A.Circuits.FindPeer("t")!.LostMessages);
     }
 
-    private void StartBesideBacklog(int cost, string maxQueueTime = "25s")
+    [Fact]
+    public void The_sender_gives_up_if_the_other_backlog_only_comes_and_goes()
     {
-        _network.Start("flooder");
-        Start(cost, $"creto.circuit-breaker.fallback.max-queue-time = {maxQueueTime}", noticesStuck: false);
+        StartBesideBacklog(cost: 2);
+        Heap.MaxBytes = 100_000;
+        Heap.Room = int.MaxValue;
+
+        for (var round = 0; round < 20; round++)
+        {
+            for (var i = 0; i < 5; i++)
+                _network.Nodes["flooder"].Circuits.Send("t", new Block(new byte[100_000]));
+            _network.Pass(Seconds(10));
+        }
+
+        Assert.Equal(1, A.Circuits.FindPeer("t")!.LostMessages);
+    }
+
+    private void StartBesideBacklog(int cost, string maxQueueTime = "25s", string keepAlive = "1s")
+    {
+        _network.Start("flooder", hocon: $"creto.session.keep-alive = {keepAlive}");
+        Start(
+            cost, $"creto.circuit-breaker.fallback.max-queue-time = {maxQueueTime}", noticesStuck: false, keepAlive);
         Heap.Room = 10;
         for (byte number = 0; number < 10; number++)
             _network.Nodes["flooder"].Circuits.Send("t", new Block([number, .. new byte[200_000]]));
@@ -131,9 +151,10 @@ public sealed class LackOfMemoryTests : IDisposable
         Send(99, 1, bytes: 200_000);
     }
 
-    private void Start(int cost = 0, string sender = "", bool noticesStuck = true)
+    private void Start(int cost = 0, string sender = "", bool noticesStuck = true, string keepAlive = "1s")
     {
-        var settings = CretoConfiguration.Reference.ToSettings();
+        var settings = CretoConfiguration.Reference
+            .WithText($"creto.session.keep-alive = {keepAlive}", "test").ToSettings();
         settings = settings with { Fallback = settings.Fallback with { MemoryBytes = 25_600_000 } };
         if (!noticesStuck)
             settings = settings with { Session = settings.Session with { StuckTimeout = TimeSpan.Zero } };
