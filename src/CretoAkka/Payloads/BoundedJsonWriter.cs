@@ -16,6 +16,9 @@ internal sealed class BoundedJsonWriter : IBufferWriter<byte>
     [ThreadStatic]
     private static BoundedJsonWriter? _idle;
 
+    [ThreadStatic]
+    private static BoundedJsonWriter? _current;
+
     private readonly Utf8JsonWriter _json;
     private byte[] _buffer = [];
     private int _written;
@@ -28,20 +31,34 @@ internal sealed class BoundedJsonWriter : IBufferWriter<byte>
     /// <exception cref="InternalBufferOverflowException">The message is larger than the limit.</exception>
     public static byte[] Write(object message, JsonTypeInfo type, int maxBytes)
     {
-        var writer = _idle ?? new(type.Options);
-        (_idle, writer._maxBytes) = (null, maxBytes); // A getter of the message may send another message.
+        var (writer, outer) = (_idle ?? new(type.Options), _current);
+        (_idle, _current, writer._maxBytes) = (null, writer, maxBytes); // A getter of the message may send another message.
         try
         {
             JsonSerializer.Serialize(writer._json, message, type);
-            return writer._buffer.AsSpan(0, writer._written).ToArray();
+            var written = GC.AllocateUninitializedArray<byte>(writer._written);
+            writer._buffer.AsSpan(0, written.Length).CopyTo(written);
+            return written;
         }
         finally
         {
             writer._json.Reset();
             writer.Replace([]);
             writer._written = 0;
-            _idle = writer;
+            (_idle, _current) = (writer, outer);
         }
+    }
+
+    /// <summary>Returns the buffer behind a JSON writer, or null if that writer is another one's.</summary>
+    public static BoundedJsonWriter? Of(Utf8JsonWriter json) => _current is { } own && own._json == json ? own : null;
+
+    /// <summary>Adds bytes behind the JSON that has been written so far.</summary>
+    /// <exception cref="InternalBufferOverflowException">The message is larger than the limit.</exception>
+    public void Append(ReadOnlySpan<byte> bytes)
+    {
+        _json.Flush();
+        bytes.CopyTo(GetSpan(bytes.Length));
+        Advance(bytes.Length);
     }
 
     public void Advance(int count) => _written += count;

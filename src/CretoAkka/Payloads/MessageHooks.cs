@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Newtonsoft.Json.Serialization;
 
@@ -34,7 +33,7 @@ internal static class MessageHooks
         _areSkipped = true;
         try
         {
-            return JsonSerializer.Deserialize(written, type)!;
+            return RawBytes.Read(written, type)!;
         }
         finally
         {

@@ -79,7 +79,7 @@ internal sealed class PayloadReader(ExtendedActorSystem system, MessageFormats f
             return null;
         var format = formats.Of(type);
         if (format.Shape is { } shape)
-            return MessageJson.Read(payload.Data.Span, shape);
+            return MessageJson.Read(payload.Data, shape);
         refusal = format.Writer is null
             ? formats.Json.Inspect(type).Obstacles.ToString()
             : "only this node has a serializer for this type. Bind it on the sender too";

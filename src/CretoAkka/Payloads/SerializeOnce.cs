@@ -22,7 +22,10 @@ internal sealed class SerializeOnce(PayloadCodec codec, object payload)
     public static SerializeOnce Snapshot(PayloadCodec codec, object payload, Outgoing bytes, bool isPlain)
     {
         var snapshot = new SerializeOnce(codec, payload) { IsSnapshot = true };
-        var withoutRoute = new Outgoing(bytes.Serializer, bytes.Manifest, bytes.Data, payload);
+        var withoutRoute = new Outgoing(bytes.Serializer, bytes.Manifest, bytes.Data, payload)
+        {
+            HasRawBytes = bytes.HasRawBytes,
+        };
         snapshot.Cached(isPlain) = new(withoutRoute, Refusal: null);
         return snapshot;
     }

@@ -17,7 +17,7 @@ internal sealed class RedirectedShare(FallbackSettings settings, OutboundQueue<O
     /// <summary>The share is the limit of the queue, divided by this number.</summary>
     public const int Divisor = 4;
 
-    private HashSet<Pending<Outgoing>>? _messages;
+    private Dictionary<Pending<Outgoing>, int>? _messages; // With their first size, which may change.
     private long _bytes;
 
     /// <summary>Whether the peer can take more, without dropping any of its own messages.</summary>
@@ -30,14 +30,14 @@ internal sealed class RedirectedShare(FallbackSettings settings, OutboundQueue<O
 
     public void Add(Pending<Outgoing> message)
     {
-        (_messages ??= []).Add(message);
+        (_messages ??= []).Add(message, message.Bytes);
         _bytes += message.Bytes;
     }
 
     /// <summary>Records that a message has ended, whether it was redirected or not.</summary>
     public void OnEnded(Pending<Outgoing> message)
     {
-        if (_messages?.Remove(message) == true)
-            _bytes -= message.Bytes;
+        if (_messages?.Remove(message, out var bytes) == true)
+            _bytes -= bytes;
     }
 }

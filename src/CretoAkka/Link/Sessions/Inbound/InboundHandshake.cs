@@ -115,9 +115,9 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
     }
 
     private Welcome Sign(HandshakeData handshake, long ping, ReadOnlyMemory<byte> ownKey) =>
-        new(node.Name, handshake.Nonce, node.Incarnation, ping, WireVersion)
+        new(node.Name, handshake.Nonce, node.Incarnation, ping, handshake.Version)
         {
-            Proof = new(ownKey, by.Sign(handshake.Welcome(ping, node.Incarnation, WireVersion, ownKey.Span))),
+            Proof = new(ownKey, by.Sign(handshake.Welcome(ping, node.Incarnation, handshake.Version, ownKey.Span))),
         };
 
     private static bool IsRevoked(SessionRecord session) => session.Proof is { IsRevoked: true };
@@ -133,7 +133,7 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
         var key = _own.PublicKey;
         if (_own.Agree(handshake.Key.Span) is not { } secret)
             return null;
-        var keys = handshake.Keys(secret, node.Incarnation, WireVersion, key.Span);
+        var keys = handshake.Keys(secret, node.Incarnation, handshake.Version, key.Span);
         var agreed = new AgreedKeys(handshake, key, keys);
         sessions.Propose(handshake.Nonce, handshake.Incarnation, agreed);
         return agreed;
