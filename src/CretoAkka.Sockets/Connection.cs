@@ -1,7 +1,9 @@
+using System.Buffers;
 using System.IO.Pipelines;
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Remote.Transport;
+using CretoAkka.Sockets.Direct;
 using Google.Protobuf;
 
 namespace CretoAkka.Sockets;
@@ -25,8 +27,19 @@ internal sealed class Connection(
     private readonly SendBuffer _output = new(settings.Framing);
     private readonly TaskCompletionSource _closing = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    /// <summary>Sees each incoming frame before Akka does. Set it before the connection runs.</summary>
+    public IDirectEnd? Direct { get; set; }
+
     /// <inheritdoc/>
-    public override bool Write(ByteString payload) => _output.TryAdd(payload.Span);
+    public override bool Write(ByteString payload) => Write(payload.Span);
+
+    /// <summary>Adds a frame. Returns false if the connection is closing.</summary>
+    public bool Write(ReadOnlySpan<byte> payload) =>
+        _output.TryAdd(payload.Length, payload, static (frame, payload) => payload.CopyTo(frame));
+
+    /// <summary>Writes a frame in place. Returns false if the connection is closing, or the frame too large.</summary>
+    public bool TrySend<T>(int length, T payload, SpanAction<byte, T> write) =>
+        length <= settings.Framing.MaxLength && _output.TryAdd(length, payload, write);
 
     /// <inheritdoc/>
     [Obsolete("Only Akka calls this method. Use Close.")]
@@ -95,8 +108,8 @@ internal sealed class Connection(
             var rest = result.Buffer;
             while (settings.Framing.TryRead(ref rest, out var payload))
             {
-                if (!payload.IsEmpty && !_closing.Task.IsCompleted)
-                    listener?.Notify(new InboundPayload(payload));
+                if (!_closing.Task.IsCompleted && Direct?.TryHandle(payload) != true && payload.Length > 0)
+                    listener?.Notify(new InboundPayload(UnsafeByteOperations.UnsafeWrap(payload)));
             }
             input.AdvanceTo(rest.Start, rest.End);
         }

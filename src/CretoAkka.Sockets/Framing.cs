@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
-using Google.Protobuf;
 
 namespace CretoAkka.Sockets;
 
@@ -12,17 +11,18 @@ internal sealed record Framing(int MaxLength, bool IsBigEndian)
 {
     public const int HeaderLength = sizeof(int);
 
-    public void Write(IBufferWriter<byte> output, ReadOnlySpan<byte> payload)
+    public void Write<T>(IBufferWriter<byte> output, int length, T payload, SpanAction<byte, T> write)
+        where T : allows ref struct
     {
-        var frame = output.GetSpan(HeaderLength + payload.Length); // In one piece, so that one system call sends it.
-        BinaryPrimitives.WriteInt32LittleEndian(frame, SwapIfBigEndian(payload.Length));
-        payload.CopyTo(frame[HeaderLength..]);
-        output.Advance(HeaderLength + payload.Length);
+        var frame = output.GetSpan(HeaderLength + length); // In one piece, so that one system call sends it.
+        BinaryPrimitives.WriteInt32LittleEndian(frame, SwapIfBigEndian(length));
+        write(frame.Slice(HeaderLength, length), payload);
+        output.Advance(HeaderLength + length);
     }
 
     /// <summary>Removes the first frame from the input. Returns false if that frame is not complete yet.</summary>
     /// <exception cref="InvalidDataException">The length is negative or too large.</exception>
-    public bool TryRead(ref ReadOnlySequence<byte> input, [NotNullWhen(true)] out ByteString? payload)
+    public bool TryRead(ref ReadOnlySequence<byte> input, [NotNullWhen(true)] out byte[]? payload)
     {
         payload = null;
         var reader = new SequenceReader<byte>(input);
@@ -34,7 +34,8 @@ internal sealed record Framing(int MaxLength, bool IsBigEndian)
                 $"it announced a frame of {length} bytes, and the limit is {MaxLength}"));
         if (!reader.TryReadExact(length, out var bytes))
             return false;
-        payload = UnsafeByteOperations.UnsafeWrap(bytes.ToArray());
+        payload = GC.AllocateUninitializedArray<byte>(length);
+        bytes.CopyTo(payload);
         input = input.Slice(bytes.End);
         return true;
     }

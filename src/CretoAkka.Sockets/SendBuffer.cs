@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.IO.Pipelines;
 
 namespace CretoAkka.Sockets;
@@ -18,13 +19,14 @@ internal sealed class SendBuffer(Framing framing)
     private bool _isComplete;
 
     /// <summary>Adds a frame. Returns false if the buffer is complete.</summary>
-    public bool TryAdd(ReadOnlySpan<byte> payload)
+    public bool TryAdd<T>(int length, T payload, SpanAction<byte, T> write)
+        where T : allows ref struct
     {
         lock (_lock)
         {
             if (_isComplete)
                 return false;
-            framing.Write(_pipe.Writer, payload);
+            framing.Write(_pipe.Writer, length, payload, write);
             var flush = _pipe.Writer.FlushAsync();
             return flush.IsCompletedSuccessfully;
         }

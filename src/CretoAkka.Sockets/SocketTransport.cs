@@ -9,6 +9,7 @@ using Akka.Event;
 using Akka.Remote;
 using Akka.Remote.Transport;
 using Akka.Remote.Transport.DotNetty;
+using CretoAkka.Sockets.Direct;
 
 namespace CretoAkka.Sockets;
 
@@ -204,7 +205,10 @@ public sealed class SocketTransport : Transport
         var watch = OperatingSystem.IsLinux() && _settings.AcknowledgementTimeout > TimeSpan.Zero
             ? new StallWatch(socket, _dialler, _settings, _time, _log).RunAsync(connection, isDialled, ended.Token)
             : Task.CompletedTask;
+        var (paths, node) = (DirectPaths.Of(System), connection.RemoteAddress.WithProtocol($"akka.{SchemeIdentifier}"));
+        connection.Direct = isDialled ? paths.AddDialled(node, connection) : paths.AddAccepted(connection, _log);
         await connection.RunAsync(_time, _log).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        paths.Remove(node, connection.Direct);
         await ended.CancelAsync().ConfigureAwait(false);
         await watch.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }

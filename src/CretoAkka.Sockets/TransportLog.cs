@@ -42,6 +42,15 @@ internal sealed class TransportLog(ILoggingAdapter log, TimeProvider time)
                 host);
     }
 
+    public void TooManyHeldFrames(Address peer)
+    {
+        if (ShouldWarn(peer.Host, nameof(TooManyHeldFrames)))
+            log.Warning(
+                "Dropped frames from {Host}, because too many wait for a message that Akka.Remote has not delivered. "
+                + "A peer sends them again. Block that host if it is no peer",
+                peer.Host);
+    }
+
     public void ConnectionFailed(Address peer, Exception failure)
     {
         // Akka reports every lost connection itself, so an ordinary network error needs no second warning.

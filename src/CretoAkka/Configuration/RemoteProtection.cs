@@ -54,6 +54,10 @@ internal static class RemoteProtection
                 + $"To accept the risk instead, set {Switch} = off");
     }
 
+    /// <summary>Returns whether a transport has an adapter other than the filter.</summary>
+    public static bool HasOtherAdapters(Config config) =>
+        AdapterLists(config).SelectMany(key => config.GetStringList(key, [])).Any(name => !IsFilter(config, name));
+
     private static IEnumerable<string> Lines(Config config, string adapter, bool needsUntrustedMode)
     {
         if (needsUntrustedMode)
@@ -68,12 +72,14 @@ internal static class RemoteProtection
 
     // The keys of the transports' lists of adapters that lack the filter.
     private static IEnumerable<string> Unfiltered(Config config) =>
-        from transport in config.GetStringList("akka.remote.enabled-transports", ["akka.remote.dot-netty.tcp"])
-        let key = $"{transport}.applied-adapters"
-        where !config.GetStringList(key, []).Any(name => IsFilter(config.GetString($"akka.remote.adapters.{name}", "")))
-        select key;
+        AdapterLists(config).Where(key => !config.GetStringList(key, []).Any(name => IsFilter(config, name)));
 
-    private static bool IsFilter(string type) => type.Split(',')[0] == Filter.Split(',')[0];
+    private static IEnumerable<string> AdapterLists(Config config) =>
+        from transport in config.GetStringList("akka.remote.enabled-transports", ["akka.remote.dot-netty.tcp"])
+        select $"{transport}.applied-adapters";
+
+    private static bool IsFilter(Config config, string adapter) =>
+        config.GetString($"akka.remote.adapters.{adapter}", "").Split(',')[0] == Filter.Split(',')[0];
 
     private static string List(string key, IEnumerable<string> items) =>
         $"{key} = [{string.Join(", ", items.Select(Quote))}]";

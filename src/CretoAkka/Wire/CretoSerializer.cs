@@ -30,9 +30,12 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
     private const string AuthenticatedPrimaryReportManifest = "PC";
     private const string DetouredManifest = "D";
     private const string AuthenticatedDetouredManifest = "DC";
+    private const string OpenLaneManifest = "L";
 
     // Whether this serializer imitates a node of the next wire version.
     private bool IsNext => NextVersion.IsImitatedBy(system);
+
+    private ReadOnlySpan<byte> Extra => IsNext ? NextVersion.Field : [];
 
     /// <inheritdoc/>
     public override int Identifier => Number;
@@ -52,37 +55,48 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
         Welcome => WelcomeManifest,
         UnknownSession => UnknownSessionManifest,
         RelayedMessage => RelayManifest,
+        OpenLane => OpenLaneManifest,
         Unknown when IsNext => NextVersion.Manifest,
         _ => throw new ArgumentException($"{o.GetType()} is not a message of a session.", nameof(o)),
     };
 
     /// <inheritdoc/>
-    public override byte[] ToBinary(object obj) => Write(obj, 0);
-
-    /// <summary>
-    /// Serializes a message. The result starts with <paramref name="room"/> spare bytes, which the caller must fill.
-    /// </summary>
-    public byte[] Write(object obj, int room) => obj switch
+    public override byte[] ToBinary(object obj) => obj switch
     {
-        Frame m => Encode(m, room),
-        Acknowledged m => Encode(m, room),
-        Hello m => Encode(WireMapping.ToWire(m), room),
-        Welcome m => Encode(WireMapping.ToWire(m), room),
-        UnknownSession m => Encode(WireMapping.ToWire(m), room),
-        RelayedMessage m => Encode(WireMapping.ToWire(m), room),
-        Unknown m when IsNext => Encode(NextVersion.HeaderOf(m), room),
-        AuthenticatedFrame m => [.. new byte[room], .. m.Bytes.Span],
-        AuthenticatedAcknowledged m => [.. new byte[room], .. m.Bytes.Span],
-        PrimaryReport m => Encode(WireMapping.ToWire(m), room, m.Key),
-        Detoured m => Encode(WireMapping.ToWire(m), room, m.Key),
-        AuthenticatedDetoured m => [.. new byte[room], .. m.Bytes.Span],
-        AuthenticatedPrimaryReport m => [.. new byte[room], .. m.Bytes.Span],
+        Frame m => Encode(m),
+        Acknowledged m => Encode(m),
+        Hello m => Encode(WireMapping.ToWire(m)),
+        Welcome m => Encode(WireMapping.ToWire(m)),
+        UnknownSession m => Encode(WireMapping.ToWire(m)),
+        RelayedMessage m => Encode(WireMapping.ToWire(m)),
+        OpenLane m => Encode(WireMapping.ToWire(m)),
+        Unknown m when IsNext => Encode(NextVersion.HeaderOf(m)),
+        AuthenticatedFrame m => m.Bytes.ToArray(),
+        AuthenticatedAcknowledged m => m.Bytes.ToArray(),
+        PrimaryReport m => Encode(WireMapping.ToWire(m), m.Key),
+        Detoured m => Encode(WireMapping.ToWire(m), m.Key),
+        AuthenticatedDetoured m => m.Bytes.ToArray(),
+        AuthenticatedPrimaryReport m => m.Bytes.ToArray(),
         _ => throw new ArgumentException($"{obj.GetType()} is not a message of a session.", nameof(obj)),
     };
 
+    /// <summary>Returns the length that <see cref="Write"/> needs for a frame.</summary>
+    public int SizeOf(Frame frame) => FrameCodec.SizeOf(frame) + TrailerSize(frame.Key);
+
+    /// <summary>Serializes a frame in place.</summary>
+    public void Write(Frame frame, Span<byte> bytes)
+    {
+        FrameCodec.Write(frame, bytes);
+        Finish(bytes, frame.Key);
+    }
+
     /// <inheritdoc/>
     /// <exception cref="SerializationException">The bytes are not a valid message.</exception>
-    public override object FromBinary(byte[] bytes, string manifest)
+    public override object FromBinary(byte[] bytes, string manifest) => ReadOwned(bytes, manifest);
+
+    /// <summary>Reads a message that may keep its bytes.</summary>
+    /// <exception cref="SerializationException">The bytes are not a valid message.</exception>
+    public static object ReadOwned(ReadOnlyMemory<byte> bytes, string manifest)
     {
         try
         {
@@ -97,68 +111,68 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
     /// <summary>
     /// Reads a message from a buffer that the caller will reuse. For a frame, only the payloads are copied.
     /// </summary>
-    public object ReadBorrowed(ReadOnlySpan<byte> bytes, string manifest) => manifest == FrameManifest
+    public static object ReadBorrowed(ReadOnlySpan<byte> bytes, string manifest) => manifest == FrameManifest
         ? FrameCodec.ReadBorrowed(bytes) ?? throw InvalidFrame()
-        : FromBinary(bytes.ToArray(), manifest);
+        : ReadOwned(bytes.ToArray(), manifest);
 
     private static SerializationException InvalidFrame() =>
         new("A message of a session cannot be read: a field of the frame is cut off or invalid.");
 
-    private byte[] Encode(Frame frame, int room)
+    private byte[] Encode(Frame frame)
     {
-        var extra = IsNext ? NextVersion.Field : [];
-        return Finish(FrameCodec.Write(frame, room, TrailerSize(extra, frame.Key)), room, extra, frame.Key);
-    }
-
-    private byte[] Encode(Acknowledged ack, int room)
-    {
-        var extra = IsNext ? NextVersion.Field : [];
-        var bytes = GC.AllocateUninitializedArray<byte>(room + AckCodec.SizeOf(ack) + extra.Length);
-        var writer = new FieldWriter(bytes.AsSpan(room));
-        AckCodec.Write(ref writer, ack);
-        return Finish(bytes, room, extra, ack.Key);
-    }
-
-    private byte[] Encode(IMessage message, int room, SessionKey? key = null)
-    {
-        var extra = IsNext ? NextVersion.Field : [];
-        var size = message.CalculateSize();
-        var bytes = GC.AllocateUninitializedArray<byte>(room + size + TrailerSize(extra, key));
-        message.WriteTo(bytes.AsSpan(room, size));
-        return Finish(bytes, room, extra, key);
-    }
-
-    private static int TrailerSize(ReadOnlySpan<byte> extra, SessionKey? key) =>
-        extra.Length + (key is null ? 0 : Mac.Trailer);
-
-    private static byte[] Finish(byte[] bytes, int room, ReadOnlySpan<byte> extra, SessionKey? key)
-    {
-        extra.CopyTo(bytes.AsSpan(^TrailerSize(extra, key)));
-        if (key is not null)
-            Mac.Sign(bytes.AsSpan(room), key);
+        var bytes = GC.AllocateUninitializedArray<byte>(SizeOf(frame));
+        Write(frame, bytes);
         return bytes;
     }
 
-    private static object Read(byte[] bytes, string manifest) => manifest switch
+    private byte[] Encode(Acknowledged ack)
+    {
+        var bytes = GC.AllocateUninitializedArray<byte>(AckCodec.SizeOf(ack) + Extra.Length);
+        var writer = new FieldWriter(bytes);
+        AckCodec.Write(ref writer, ack);
+        Finish(bytes, ack.Key);
+        return bytes;
+    }
+
+    private byte[] Encode(IMessage message, SessionKey? key = null)
+    {
+        var size = message.CalculateSize();
+        var bytes = GC.AllocateUninitializedArray<byte>(size + TrailerSize(key));
+        message.WriteTo(bytes.AsSpan(0, size));
+        Finish(bytes, key);
+        return bytes;
+    }
+
+    private int TrailerSize(SessionKey? key) => Extra.Length + (key is null ? 0 : Mac.Trailer);
+
+    private void Finish(Span<byte> bytes, SessionKey? key)
+    {
+        Extra.CopyTo(bytes[^TrailerSize(key)..]);
+        if (key is not null)
+            Mac.Sign(bytes, key);
+    }
+
+    private static object Read(ReadOnlyMemory<byte> bytes, string manifest) => manifest switch
     {
         FrameManifest => FrameCodec.Read(bytes) ?? throw InvalidFrame(),
-        AcknowledgedManifest => AckCodec.Read(bytes),
-        HelloManifest => WireMapping.FromWire(Proto.Hello.Parser.ParseFrom(bytes)),
-        WelcomeManifest => WireMapping.FromWire(Proto.Welcome.Parser.ParseFrom(bytes)),
-        UnknownSessionManifest => WireMapping.FromWire(Proto.UnknownSession.Parser.ParseFrom(bytes)),
-        RelayManifest => WireMapping.FromWire(Proto.Relay.Parser.ParseFrom(bytes)),
+        AcknowledgedManifest => AckCodec.Read(bytes.Span),
+        HelloManifest => WireMapping.FromWire(Proto.Hello.Parser.ParseFrom(bytes.Span)),
+        WelcomeManifest => WireMapping.FromWire(Proto.Welcome.Parser.ParseFrom(bytes.Span)),
+        UnknownSessionManifest => WireMapping.FromWire(Proto.UnknownSession.Parser.ParseFrom(bytes.Span)),
+        RelayManifest => WireMapping.FromWire(Proto.Relay.Parser.ParseFrom(bytes.Span)),
         AuthenticatedFrameManifest => UnverifiedFrame(bytes),
         AuthenticatedAcknowledgedManifest => UnverifiedAck(bytes),
-        PrimaryReportManifest => WireMapping.FromWire(Proto.PrimaryReport.Parser.ParseFrom(bytes)),
+        PrimaryReportManifest => WireMapping.FromWire(Proto.PrimaryReport.Parser.ParseFrom(bytes.Span)),
         AuthenticatedPrimaryReportManifest => UnverifiedReport(bytes),
-        DetouredManifest => WireMapping.FromWire(Proto.Detoured.Parser.ParseFrom(bytes)),
+        DetouredManifest => WireMapping.FromWire(Proto.Detoured.Parser.ParseFrom(bytes.Span)),
         AuthenticatedDetouredManifest => UnverifiedDetoured(bytes),
-        _ => new Unknown(Proto.Header.Parser.ParseFrom(bytes).From), // A kind of message that only newer nodes know.
+        OpenLaneManifest => WireMapping.FromWire(Proto.OpenLane.Parser.ParseFrom(bytes.Span)),
+        _ => new Unknown(Proto.Header.Parser.ParseFrom(bytes.Span).From), // Only newer nodes know this kind.
     };
 
-    private static AuthenticatedFrame UnverifiedFrame(byte[] bytes)
+    private static AuthenticatedFrame UnverifiedFrame(ReadOnlyMemory<byte> bytes)
     {
-        var header = Mac.Header(bytes);
+        var header = Mac.Header(bytes.Span);
         return new(header.From, header.Nonce, bytes)
         {
             Ack = header.Ack.IsEmpty ? null : UnverifiedAck(header.Ack.Memory),
@@ -171,15 +185,15 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
         return new(header.From, header.Nonce, bytes);
     }
 
-    private static AuthenticatedDetoured UnverifiedDetoured(byte[] bytes)
+    private static AuthenticatedDetoured UnverifiedDetoured(ReadOnlyMemory<byte> bytes)
     {
-        var header = Mac.Header(bytes);
+        var header = Mac.Header(bytes.Span);
         return new(header.From, header.Nonce, bytes);
     }
 
-    private static AuthenticatedPrimaryReport UnverifiedReport(byte[] bytes)
+    private static AuthenticatedPrimaryReport UnverifiedReport(ReadOnlyMemory<byte> bytes)
     {
-        var header = Mac.Header(bytes);
+        var header = Mac.Header(bytes.Span);
         return new(header.From, header.Nonce, bytes);
     }
 }

@@ -17,12 +17,13 @@ namespace CretoAkka.Peers;
 internal sealed class InboundEntryPoint : DirectActorRef
 {
     private readonly PeerTable _peers;
+    private readonly NodeContext _node;
     private readonly InboundNames _names;
     private readonly IActorRef _supervisor;
 
     private InboundEntryPoint(ExtendedActorSystem system, PeerTable peers, NodeContext node, IActorRef supervisor)
         : base(system.Provider.RootPath / "temp" / supervisor.Path.Name, system.Provider) =>
-        (_peers, _names, _supervisor) = (peers, new(peers, node), supervisor);
+        (_peers, _node, _names, _supervisor) = (peers, node, new(peers, node), supervisor);
 
     /// <summary>Opens the entry point. It stays open until the actor system terminates.</summary>
     public static void Open(ExtendedActorSystem system, PeerTable peers, NodeContext node, IActorRef supervisor) =>
@@ -35,8 +36,24 @@ internal sealed class InboundEntryPoint : DirectActorRef
             _supervisor.Tell(message, sender); // A cluster sensor may have to see it first.
         else if (message is SessionProtocol.IInbound inbound && _names.Of(inbound, sender) is { } peer)
             (_peers.FindSender(peer)?.Peer.Actor ?? _supervisor).Tell(message, sender);
+        else if (message is SessionProtocol.OpenLane lane && PeerId.IsValid(lane.From))
+            Open(lane, sender);
         else if (message is not SessionProtocol.IInbound && PermanentTempName.HiddenAsk(Provider, Path.Name) is { } ask)
             ask.Tell(message, sender);
+        else
+            Provider.DeadLetters.Tell(message, sender);
+    }
+
+    private void Open(SessionProtocol.OpenLane lane, IActorRef sender) => _node.Lanes.Open(
+        lane, message => Receive(message, sender), why => _node.MessageLog.NotRead(lane.From, "frame", why));
+
+    // An acknowledgement finds its circuit as it does on a frame. One for a session that has ended says nothing new.
+    private void Receive(object message, IActorRef sender)
+    {
+        if (message is SessionProtocol.IInbound)
+            TellInternal(message, sender);
+        else if (message is SessionProtocol.IAck ack)
+            _node.OpenSessions.TryPass(ack);
         else
             Provider.DeadLetters.Tell(message, sender);
     }

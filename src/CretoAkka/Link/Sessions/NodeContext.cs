@@ -10,6 +10,7 @@ using CretoAkka.References;
 using CretoAkka.Sessions.Detours;
 using CretoAkka.Sessions.Inbound;
 using CretoAkka.Sessions.Outbound;
+using CretoAkka.Transports;
 using CretoAkka.Wire;
 
 namespace CretoAkka.Sessions;
@@ -62,6 +63,9 @@ internal sealed record NodeContext(
 
     /// <summary>Passes messages between members whose direct link has failed.</summary>
     public required Carriers Carriers { get; init; }
+
+    /// <inheritdoc cref="DirectLanes"/>
+    public required DirectLanes Lanes { get; init; }
 
     /// <summary>The target actors of this node that take no messages.</summary>
     public required StuckTargets StuckTargets { get; init; }

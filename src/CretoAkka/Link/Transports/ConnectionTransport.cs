@@ -1,4 +1,3 @@
-using System.Text;
 using Akka.Actor;
 using CretoAkka.AkkaInternals;
 using CretoAkka.Logs;
@@ -8,9 +7,8 @@ using static CretoAkka.Sessions.SessionProtocol;
 namespace CretoAkka.Transports;
 
 /// <summary>
-/// Carries the session of one peer over connections that the application provides, using one connection at a time. A
-/// frame consists of the length of the manifest (one byte), the manifest in ASCII, and the message as
-/// <see cref="CretoSerializer"/> writes it. Thread-safe.
+/// Carries the session of one peer over connections that the application provides, using one connection at a time.
+/// Each message is a <see cref="BareFrame"/>. Thread-safe.
 /// </summary>
 internal sealed class ConnectionTransport : IPeerTransport
 {
@@ -167,22 +165,19 @@ internal sealed class ConnectionTransport : IPeerTransport
 
     private byte[] Write(ISessionMessage message)
     {
-        var manifest = _serializer.Manifest(message);
-        var frame = _serializer.Write(message, room: 1 + manifest.Length);
-        frame[0] = (byte)manifest.Length;
-        Encoding.ASCII.GetBytes(manifest, frame.AsSpan(1));
-        return frame;
+        var frame = new BareFrame(message, _serializer);
+        var bytes = GC.AllocateUninitializedArray<byte>(frame.Length);
+        frame.WriteTo(bytes);
+        return bytes;
     }
 
-    private ISessionMessage? Read(ReadOnlySpan<byte> frame, out string flaw)
+    private static ISessionMessage? Read(ReadOnlySpan<byte> frame, out string flaw)
     {
         flaw = "it is damaged, or not a frame of a session";
-        if (frame.IsEmpty || frame.Length < 1 + frame[0])
-            return null;
         try
         {
-            var manifest = Encoding.ASCII.GetString(frame.Slice(1, frame[0]));
-            return _serializer.ReadBorrowed(frame[(1 + frame[0])..], manifest) as ISessionMessage;
+            var (manifest, start) = BareFrame.HeaderOf(frame);
+            return CretoSerializer.ReadBorrowed(frame[start..], manifest) as ISessionMessage;
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {

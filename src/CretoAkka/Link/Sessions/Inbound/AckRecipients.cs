@@ -42,9 +42,10 @@ internal sealed class AckRecipients
 
     public bool AreReachedBy(IPeerTransport transport) => _secondSender.IsNobody() && transport.LeadsTo(_sender);
 
-    public void Tell(Acknowledged ack, IActorRef from)
+    public void Tell(Acknowledged ack, IActorRef from, IPeerTransport? transport)
     {
-        _sender.Tell(ack, from);
+        if (transport is null || !transport.LeadsTo(_sender) || !transport.TryAcknowledge(ack, from))
+            _sender.Tell(ack, from);
         if (!_secondSender.IsNobody())
             _secondSender.Tell(ack, from);
     }

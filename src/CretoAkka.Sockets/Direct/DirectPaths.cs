@@ -1,0 +1,91 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using Akka.Actor;
+
+namespace CretoAkka.Sockets.Direct;
+
+/// <summary>
+/// Lets the circuits of an actor system write their frames straight onto Akka.Remote's connections, past its endpoint
+/// actors. Thread-safe.
+/// </summary>
+/// <remarks>
+/// <para>A direct path leads from the node that has dialled a connection to the node that has accepted it:</para>
+/// <list type="number">
+/// <item>The dialler writes an empty frame, which every other transport ignores.</item>
+/// <item>The acceptor answers with a random token that names the connection.</item>
+/// <item>
+/// A circuit opens a lane: it sends the token and the lane's number in an ordinary message of Akka.Remote, and from
+/// then on writes its frames with that number.
+/// </item>
+/// <item>
+/// The acceptor holds those frames until that message arrives. So they pass none of the circuit's earlier frames, and
+/// count only on an association that Akka has accepted.
+/// </item>
+/// </list>
+/// <para>The token and the frames of a lane begin with a zero byte, as no message of Akka's does.</para>
+/// </remarks>
+internal sealed class DirectPaths
+{
+    /// <summary>The number of lanes that a connection remembers. An older lane must be opened again.</summary>
+    public const int MaxLanes = 64;
+
+    /// <summary>The length of the zero byte and the lane's number, which precede a frame.</summary>
+    public const int HeaderLength = 1 + sizeof(uint);
+
+    /// <summary>Twice the largest default window. The session sends the frames beyond this limit again.</summary>
+    public const int MaxHeldBytes = 32 << 20;
+
+    private static readonly ConditionalWeakTable<ActorSystem, DirectPaths> OfSystems = [];
+
+    private readonly ConcurrentDictionary<Address, DirectWriter> _dialled = [];
+    private readonly ConcurrentDictionary<Guid, DirectReader> _accepted = [];
+    private volatile bool _isEnabled;
+    private long _heldBytes;
+
+    /// <summary>Whether the node takes part. Until then, its connections carry only Akka's bytes.</summary>
+    public bool IsEnabled { get => _isEnabled; set => _isEnabled = value; }
+
+    public static DirectPaths Of(ActorSystem system) => OfSystems.GetOrCreateValue(system);
+
+    /// <summary>Returns the open connection that this node has dialled to an address, if it may use one.</summary>
+    public DirectWriter? To(Address node) => _isEnabled ? _dialled.GetValueOrDefault(node) : null;
+
+    /// <summary>Returns the open connection that a token names.</summary>
+    public DirectReader? From(Guid token) => _accepted.GetValueOrDefault(token);
+
+    /// <summary>Adds a connection to the address that its actors have.</summary>
+    public IDirectEnd AddDialled(Address node, Connection connection) => _dialled[node] = new(connection);
+
+    public IDirectEnd AddAccepted(Connection connection, TransportLog log)
+    {
+        var reader = new DirectReader(connection, this, log);
+        return _accepted[reader.Token] = reader;
+    }
+
+    /// <summary>Removes a connection that has ended. A newer one to the same address stays.</summary>
+    public void Remove(Address node, IDirectEnd end)
+    {
+        if (end is DirectWriter writer)
+            _dialled.TryRemove(new(node, writer));
+        else if (end is DirectReader reader && _accepted.TryRemove(reader.Token, out _))
+            reader.Close();
+    }
+
+    /// <summary>Reserves memory for a frame that waits for its lane. All connections share the limit.</summary>
+    public bool TryHold(int bytes)
+    {
+        if (Interlocked.Add(ref _heldBytes, bytes) <= MaxHeldBytes)
+            return true;
+        Release(bytes);
+        return false;
+    }
+
+    public void Release(int bytes) => Interlocked.Add(ref _heldBytes, -bytes);
+}
+
+/// <summary>One end of the direct path on a connection.</summary>
+internal interface IDirectEnd
+{
+    /// <summary>Handles a frame on the connection's reader. Returns false if the frame is for Akka.</summary>
+    bool TryHandle(ReadOnlyMemory<byte> frame);
+}

@@ -1,0 +1,68 @@
+using System.Buffers;
+using System.Buffers.Binary;
+
+namespace CretoAkka.Sockets.Direct;
+
+/// <summary>The dialler's end of a direct path. See <see cref="DirectPaths"/> for the steps. Thread-safe.</summary>
+internal sealed class DirectWriter(Connection connection) : IDirectEnd
+{
+    private const int TokenLength = 16;
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<long, uint> _lanes = [];
+    private uint _lastLane;
+    private Guid? _token;
+    private volatile bool _hasAsked;
+
+    /// <summary>Returns the lane of a sender. Returns null until the other end has agreed.</summary>
+    /// <param name="sender">Identifies the sender.</param>
+    /// <param name="asksAgain">Whether to repeat an unanswered request, because the peer may have been starting.</param>
+    public Lane? LaneOf(long sender, bool asksAgain)
+    {
+        lock (_lock)
+        {
+            if (_token is { } token)
+                return _lanes.TryGetValue(sender, out var lane) ? new(token, lane, IsNew: false) : Open(sender, token);
+            if (_hasAsked && !asksAgain)
+                return null;
+            _hasAsked = true;
+        }
+        connection.Write([]);
+        return null;
+    }
+
+    /// <summary>Writes a frame. Returns false if the connection is closing, or the frame is too large for it.</summary>
+    public bool TryWrite<T>(uint lane, int length, T content, SpanAction<byte, T> write) => connection.TrySend(
+        DirectPaths.HeaderLength + length,
+        (lane, content, write),
+        static (frame, state) =>
+        {
+            frame[0] = 0;
+            BinaryPrimitives.WriteUInt32LittleEndian(frame[1..], state.lane);
+            state.write(frame[DirectPaths.HeaderLength..], state.content);
+        });
+
+    /// <inheritdoc/>
+    public bool TryHandle(ReadOnlyMemory<byte> frame)
+    {
+        if (!_hasAsked || frame.Span is not [0, .. { Length: TokenLength } token])
+            return false;
+        lock (_lock)
+            _token = new(token);
+        return true;
+    }
+
+    // The numbers in use stay consecutive, so the other end has a slot for each.
+    private Lane Open(long sender, Guid token)
+    {
+        if (_lanes.Count == DirectPaths.MaxLanes)
+            _lanes.Clear();
+        return new(token, _lanes[sender] = ++_lastLane, IsNew: true);
+    }
+}
+
+/// <summary>The part of a direct path that carries the frames of one sender.</summary>
+/// <param name="Token">Names the connection at the other end.</param>
+/// <param name="Number">Names the lane on that connection.</param>
+/// <param name="IsNew">Whether the other end has yet to be told of it.</param>
+internal readonly record struct Lane(Guid Token, uint Number, bool IsNew);

@@ -1,0 +1,59 @@
+using System.Runtime.Serialization;
+using Akka.Actor;
+using CretoAkka.Configuration;
+using CretoAkka.Sockets.Direct;
+using CretoAkka.Wire;
+using static CretoAkka.Sessions.SessionProtocol;
+
+namespace CretoAkka.Transports;
+
+/// <summary>
+/// Carries the messages of sessions on the <see cref="DirectPaths"/> of the socket transport. Thread-safe.
+/// </summary>
+internal sealed class DirectLanes
+{
+    private readonly DirectPaths _paths;
+    private readonly CretoSerializer _serializer;
+    private readonly string _node;
+
+    public DirectLanes(ExtendedActorSystem system, string node)
+    {
+        (_paths, _serializer, _node) = (DirectPaths.Of(system), new(system), node);
+        // An adapter may encrypt, delay or drop Akka's bytes, and must not be bypassed. Our filter admits all frames.
+        _paths.IsEnabled = !RemoteProtection.HasOtherAdapters(system.Settings.Config);
+    }
+
+    /// <summary>Sends a message on its sender's lane. Returns false if it must go through Akka.Remote.</summary>
+    /// <param name="entryPoint">The entry point of the other node.</param>
+    /// <param name="message">The message.</param>
+    /// <param name="sender">The actor of the circuit.</param>
+    public bool TryTell(IActorRef entryPoint, ISessionMessage message, IActorRef sender)
+    {
+        // A session without answers sends hellos, so they repeat the steps that a starting peer may have missed.
+        var repeats = message is Hello;
+        if (_paths.To(entryPoint.Path.Address) is not { } path || path.LaneOf(sender.Path.Uid, repeats) is not { } lane)
+            return false;
+        if (lane.IsNew || repeats)
+            entryPoint.Tell(new OpenLane(_node, lane.Token, lane.Number), sender);
+        var frame = new BareFrame(message, _serializer);
+        return path.TryWrite(lane.Number, frame.Length, frame, static (bytes, frame) => frame.WriteTo(bytes));
+    }
+
+    /// <summary>Opens a lane of another node, unless its connection has ended.</summary>
+    /// <param name="lane">The request.</param>
+    /// <param name="receive">Gets each message, on the connection's reader.</param>
+    /// <param name="refuse">Gets the reason for each frame that cannot be read.</param>
+    public void Open(OpenLane lane, Action<object> receive, Action<string> refuse) =>
+        _paths.From(lane.Token)?.Open(lane.Lane, frame =>
+        {
+            try
+            {
+                var (manifest, start) = BareFrame.HeaderOf(frame.Span);
+                receive(CretoSerializer.ReadOwned(frame[start..], manifest));
+            }
+            catch (SerializationException e)
+            {
+                refuse(e.Message);
+            }
+        });
+}
