@@ -13,6 +13,9 @@ internal sealed class BoundedJsonWriter : IBufferWriter<byte>
     private const int MaxBytesPerCharacter = 3;
     private const int MinBuffer = 16 * 1024;
 
+    // The room for the JSON that follows a large array.
+    private const int TailBytes = 512;
+
     [ThreadStatic]
     private static BoundedJsonWriter? _idle;
 
@@ -21,6 +24,7 @@ internal sealed class BoundedJsonWriter : IBufferWriter<byte>
 
     private readonly Utf8JsonWriter _json;
     private byte[] _buffer = [];
+    private bool _isRented;
     private int _written;
     private int _maxBytes;
 
@@ -29,21 +33,20 @@ internal sealed class BoundedJsonWriter : IBufferWriter<byte>
 
     /// <summary>Returns the JSON of a message. It may still be somewhat larger than the limit.</summary>
     /// <exception cref="InternalBufferOverflowException">The message is larger than the limit.</exception>
-    public static byte[] Write(object message, JsonTypeInfo type, int maxBytes)
+    public static ReadOnlyMemory<byte> Write(object message, JsonTypeInfo type, int maxBytes)
     {
         var (writer, outer) = (_idle ?? new(type.Options), _current);
         (_idle, _current, writer._maxBytes) = (null, writer, maxBytes); // A getter of the message may send another message.
         try
         {
             JsonSerializer.Serialize(writer._json, message, type);
-            var written = GC.AllocateUninitializedArray<byte>(writer._written);
-            writer._buffer.AsSpan(0, written.Length).CopyTo(written);
-            return written;
+            var written = writer._buffer.AsMemory(0, writer._written);
+            return writer._isRented ? written.ToArray() : written;
         }
         finally
         {
             writer._json.Reset();
-            writer.Replace([]);
+            writer.Replace([], isRented: false);
             writer._written = 0;
             (_idle, _current) = (writer, outer);
         }
@@ -57,6 +60,11 @@ internal sealed class BoundedJsonWriter : IBufferWriter<byte>
     public void Append(ReadOnlySpan<byte> bytes)
     {
         _json.Flush();
+        if (_written + (long)bytes.Length > _maxBytes)
+            throw new InternalBufferOverflowException();
+        // Most large messages are one array with a few fields. It goes straight into the buffer that is returned.
+        if (bytes.Length >= MinBuffer && _written < MinBuffer)
+            MoveTo(GC.AllocateUninitializedArray<byte>(_written + bytes.Length + TailBytes), isRented: false);
         bytes.CopyTo(GetSpan(bytes.Length));
         Advance(bytes.Length);
     }
@@ -70,18 +78,23 @@ internal sealed class BoundedJsonWriter : IBufferWriter<byte>
         if (_written + (long)Math.Max(0, sizeHint - MinBuffer) / MaxBytesPerCharacter > _maxBytes)
             throw new InternalBufferOverflowException();
         if (_buffer.Length - _written <= sizeHint)
-        {
-            var larger = ArrayPool<byte>.Shared.Rent(Math.Max(MinBuffer, checked(_written + sizeHint + 1)));
-            _buffer.AsSpan(0, _written).CopyTo(larger);
-            Replace(larger);
-        }
+            MoveTo(ArrayPool<byte>.Shared.Rent(Math.Max(MinBuffer, checked(_written + sizeHint + 1))), isRented: true);
         return _buffer.AsMemory(_written);
     }
 
-    private void Replace(byte[] buffer)
+    private void MoveTo(byte[] larger, bool isRented)
     {
-        _buffer.AsSpan(0, _written).Clear();
-        ArrayPool<byte>.Shared.Return(_buffer);
-        _buffer = buffer;
+        _buffer.AsSpan(0, _written).CopyTo(larger);
+        Replace(larger, isRented);
+    }
+
+    private void Replace(byte[] buffer, bool isRented)
+    {
+        if (_isRented)
+        {
+            _buffer.AsSpan(0, _written).Clear();
+            ArrayPool<byte>.Shared.Return(_buffer);
+        }
+        (_buffer, _isRented) = (buffer, isRented);
     }
 }

@@ -73,7 +73,7 @@ internal readonly struct LazySequences : IDisposable
                 throw new JsonException("Its sequences are nested too deeply.");
             foreach (var one in sequence)
             {
-                writer.WriteRawValue(one is null ? "null"u8 : MessageJson.Write(one, element, maxBytes), true);
+                writer.WriteRawValue(one is null ? "null"u8 : MessageJson.Write(one, element, maxBytes).Span, true);
                 if (writer.BytesCommitted + writer.BytesPending > maxBytes)
                     throw new InternalBufferOverflowException();
             }

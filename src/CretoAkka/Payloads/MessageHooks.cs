@@ -28,7 +28,7 @@ internal static class MessageHooks
         type.GetInterfaces().Any(one => one.Name.StartsWith("IJsonOn", StringComparison.Ordinal));
 
     /// <summary>Reads a message without the methods with attributes.</summary>
-    public static object ReadWithout(byte[] written, JsonTypeInfo type)
+    public static object ReadWithout(ReadOnlyMemory<byte> written, JsonTypeInfo type)
     {
         _areSkipped = true;
         try
