@@ -54,6 +54,24 @@ public sealed class RenamedClientTests : TwoNodes
     }
 
     [Fact]
+    public void A_client_whose_connection_had_ended_is_taken_over_when_its_process_answers()
+    {
+        A.System.EventStream.Publish(new Akka.Remote.DisassociatedEvent(
+            ActorPath.Parse(VirtualNode.AddressOf("a")).Address,
+            ActorPath.Parse(VirtualNode.AddressOf("b")).Address,
+            inbound: false));
+        Network.Settle();
+
+        A.Circuits.AddPeer("worker", VirtualNode.AddressOf("b"));
+        Pass(3);
+        _sender.Tell(1);
+        Pass(1);
+
+        Assert.Equal([1], Numbers);
+        Assert.Equal(1, A.Circuits.GetMessages("worker").Ledger.Delivered);
+    }
+
+    [Fact]
     public void The_client_gets_its_replies_again_when_the_new_name_is_removed()
     {
         A.Circuits.AddPeer("worker", VirtualNode.AddressOf("b"));
