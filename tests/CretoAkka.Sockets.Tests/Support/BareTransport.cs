@@ -74,9 +74,10 @@ internal sealed class ConnectionEnd : IHandleEventListener
     public async Task ReceivesAsync(IEnumerable<ByteString> frames)
     {
         foreach (var expected in frames)
-            Assert.True(
-                expected == await _frames.Reader.ReadAsync().AsTask().WaitAsync(Await.Limit), "A frame has changed.");
+            Assert.True(expected == await ReceiveAsync(), "A frame has changed.");
     }
+
+    public Task<ByteString> ReceiveAsync() => _frames.Reader.ReadAsync().AsTask().WaitAsync(Await.Limit);
 
     /// <summary>Waits for the end of the connection, and fails if a frame arrives first.</summary>
     public async Task EndsAsync() =>

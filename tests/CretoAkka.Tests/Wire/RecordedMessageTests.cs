@@ -27,7 +27,7 @@ public sealed class RecordedMessageTests
     public void A_recorded_message_is_read_as_its_receiver_read_it() => Assert.All(Recorded, message =>
     {
         Assert.Equal(message.Text, WireText.Of(Serializer.FromBinary(message.Bytes, message.Manifest)));
-        Assert.Equal(message.Text, WireText.Of(Serializer.ReadBorrowed(message.Bytes, message.Manifest)));
+        Assert.Equal(message.Text, WireText.Of(CretoSerializer.ReadBorrowed(message.Bytes, message.Manifest)));
     });
 
     [Fact]

@@ -1,0 +1,160 @@
+using System.Collections.Concurrent;
+using CretoAkka.Sockets.Direct;
+using Google.Protobuf;
+
+namespace CretoAkka.Sockets.Tests;
+
+public sealed class DirectPathTests(Certificates certificates) : TransportTest(certificates)
+{
+    private readonly ConcurrentQueue<int> _received = [];
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Frames_wait_until_their_lane_is_opened_and_then_pass_in_order_beside_those_of_Akka(bool hasTls)
+    {
+        var path = await ConnectAsync(hocon: TlsIf(hasTls));
+        var (lane, other) = (path.LaneOf(sender: 1)!.Value, path.LaneOf(sender: 2)!.Value);
+        Assert.Equal((true, lane with { IsNew = false }), (lane.IsNew, path.LaneOf(sender: 1)));
+
+        path.Write(lane, 1, 2);
+        path.Write(other, 99);
+        await path.SettleAsync();
+        Assert.Empty(_received);
+
+        Open(path, lane);
+        path.Write(lane, 3);
+        await path.SettleAsync();
+        Assert.Equal([1, 2, 3], _received);
+    }
+
+    [Theory]
+    [InlineData(Driver.Sockets)]
+    [InlineData(Driver.DotNetty)]
+    public async Task A_node_that_takes_no_part_ignores_the_request_and_gives_Akka_every_frame(Driver driver)
+    {
+        var path = await ConnectAsync(driver, isEnabled: false);
+        var likeLane = ByteString.CopyFrom(new byte[17]);
+
+        path.Near.Write([likeLane]);
+
+        await path.Far.ReceivesAsync([likeLane]);
+        Assert.Null(path.LaneOf(sender: 1));
+        Assert.Null(path.Acceptor.To(path.Node));
+    }
+
+    [Fact]
+    public async Task A_node_that_starts_late_agrees_when_the_request_is_repeated()
+    {
+        var path = await ConnectAsync(isEnabled: false);
+        path.Acceptor.IsEnabled = true;
+        Assert.Null(path.LaneOf(sender: 1));
+        await path.SettleAsync();
+
+        Assert.Null(path.Writer.LaneOf(sender: 1, asksAgain: true));
+        await path.SettleAsync();
+
+        Assert.NotNull(path.LaneOf(sender: 1));
+    }
+
+    [Fact]
+    public async Task Repeated_requests_get_one_answer()
+    {
+        var node = await ListenAsync(Driver.Sockets);
+        DirectPaths.Of(node.Transport.System).IsEnabled = true;
+        var (near, far) = await (await ListenAsync(Driver.Sockets)).ConnectAsync(node);
+
+        near.Write([ByteString.Empty, ByteString.Empty]);
+        await near.DeliversToAsync(far);
+
+        Assert.Equal(17, (await near.ReceiveAsync()).Length);
+        await far.DeliversToAsync(near);
+    }
+
+    [Fact]
+    public async Task A_lane_that_newer_ones_have_displaced_is_opened_again_and_gets_no_frame_of_theirs()
+    {
+        var path = await ConnectAsync();
+        var first = path.LaneOf(sender: 0)!.Value;
+        Open(path, first);
+        var newer = Enumerable.Range(1, DirectPaths.MaxLanes).Select(sender => path.LaneOf(sender)!.Value).ToList();
+
+        newer.ForEach(lane => path.Write(lane, 99));
+        var again = path.LaneOf(sender: 0)!.Value;
+        Open(path, again);
+        path.Write(again, 1);
+        await path.SettleAsync();
+
+        Assert.True(again.IsNew);
+        Assert.Equal([1], _received);
+    }
+
+    [Fact]
+    public async Task Waiting_frames_are_limited_with_a_warning_and_their_memory_ends_with_the_connection()
+    {
+        var path = await ConnectAsync();
+        var (lane, other) = (path.LaneOf(sender: 1)!.Value, path.LaneOf(sender: 2)!.Value);
+        path.Write(other, 99);
+
+        for (var i = 0; i < 300; i++)
+            Assert.True(path.Writer.TryWrite(lane.Number, 120_000, 0, static (frame, _) => frame.Clear()));
+        await path.SettleAsync();
+        Open(path, lane);
+        Assert.Equal(279, _received.Count);
+        Assert.Single(path.Log.Messages, line => line.Contains("Dropped frames", StringComparison.Ordinal));
+        Assert.False(path.Acceptor.TryHold(DirectPaths.MaxHeldBytes));
+
+        path.Near.Close();
+        await Await.ThatAsync(() => path.Acceptor.TryHold(DirectPaths.MaxHeldBytes), "the memory is free");
+        Assert.Null(path.Acceptor.From(lane.Token));
+    }
+
+    [Fact]
+    public async Task A_frame_is_refused_if_it_is_too_large_or_its_connection_has_ended()
+    {
+        var path = await ConnectAsync();
+        var largest = 128_000 - DirectPaths.HeaderLength;
+        Assert.Equal((true, false), (TryWrite(largest), TryWrite(largest + 1)));
+
+        path.Far.Close();
+
+        await Await.ThatAsync(() => path.Dialler.To(path.Node) is null, "the path has ended");
+        Assert.False(TryWrite(1));
+
+        bool TryWrite(int length) => path.Writer.TryWrite(lane: 1, length, 0, static (frame, _) => frame.Clear());
+    }
+
+    private void Open(Ends path, Lane lane) =>
+        path.Acceptor.From(lane.Token)!.Open(lane.Number, frame => _received.Enqueue(frame.Span[0]));
+
+    private async Task<Ends> ConnectAsync(Driver acceptor = Driver.Sockets, bool isEnabled = true, string hocon = "")
+    {
+        var (from, to) = (await ListenAsync(Driver.Sockets, hocon), await ListenAsync(acceptor, hocon));
+        var (near, far) = await from.ConnectAsync(to);
+        var node = to.Address.WithProtocol($"akka.{to.Address.Protocol}");
+        var (dialler, accepting) = (DirectPaths.Of(from.Transport.System), DirectPaths.Of(to.Transport.System));
+        Assert.Null(dialler.To(node));
+        (dialler.IsEnabled, accepting.IsEnabled) = (true, isEnabled);
+        var path = new Ends(dialler, accepting, node, dialler.To(node)!, near, far, to.Log);
+        Assert.Null(path.LaneOf(sender: 1));
+        await path.SettleAsync();
+        return path;
+    }
+
+    private sealed record Ends(
+        DirectPaths Dialler, DirectPaths Acceptor, Akka.Actor.Address Node, DirectWriter Writer, ConnectionEnd Near,
+        ConnectionEnd Far, Recorder Log)
+    {
+        public Lane? LaneOf(long sender) => Writer.LaneOf(sender, asksAgain: false);
+
+        public void Write(Lane lane, params byte[] frames) => Assert.All(
+            frames, value => Assert.True(Writer.TryWrite(lane.Number, 1, value, static (to, from) => to[0] = from)));
+
+        /// <summary>Waits until both ends have handled all earlier frames.</summary>
+        public async Task SettleAsync()
+        {
+            await Near.DeliversToAsync(Far);
+            await Far.DeliversToAsync(Near);
+        }
+    }
+}
