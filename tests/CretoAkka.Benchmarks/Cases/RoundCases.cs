@@ -12,7 +12,6 @@ internal sealed class RoundCases : IAsyncDisposable
         ("time", "us", cost => cost.Time),
         ("cpu", "us", cost => cost.Cpu),
         ("bytes", "B", cost => cost.Bytes),
-        ("frames", "", cost => cost.Frames),
     ];
 
     // A row's name ends with its suffix. The first row of each list compares our defaults with plain Akka.

@@ -51,7 +51,10 @@ internal sealed class ReadRun : IAsyncDisposable
     private async Task<double> Time()
     {
         var started = Stopwatch.GetTimestamp();
-        return await Read() ? Stopwatch.GetElapsedTime(started).TotalMilliseconds : double.PositiveInfinity;
+        // On a busy machine, a timer may fire so late that a read succeeds after its time is up.
+        return await Read() && Stopwatch.GetElapsedTime(started) is var took && took <= Timeout
+            ? took.TotalMilliseconds
+            : double.PositiveInfinity;
     }
 
     private async Task<bool> Read()

@@ -26,7 +26,7 @@ internal sealed class RoundGroup(RoundShape shape, RoundSide side) : IAsyncDispo
     {
         var serializer = side.HasFlag(RoundSide.DefaultSerializer) ? "" : RemotePair.Serializer;
         var transport = side.HasFlag(RoundSide.OnSockets) ? RemotePair.Sockets : RemotePair.DotNetty;
-        var hocon = string.Join('\n', RemotePair.Quiet, serializer, transport, FrameCounter.Hocon);
+        var hocon = string.Join('\n', RemotePair.Quiet, serializer, transport);
         var config = HasCircuits
             ? CretoConfiguration.Reference.WithText(hocon, "round").ToConfig()
             : ConfigurationFactory.ParseString(hocon);
@@ -48,8 +48,7 @@ internal sealed class RoundGroup(RoundShape shape, RoundSide side) : IAsyncDispo
     /// <summary>Runs rounds for a while, and returns the cost of one.</summary>
     public async Task<RoundCost> Run(TimeSpan length)
     {
-        var (cpu, bytes, frames) =
-            (Environment.CpuUsage.TotalTime, GC.GetTotalAllocatedBytes(precise: true), FrameCounter.Frames);
+        var (cpu, bytes) = (Environment.CpuUsage.TotalTime, GC.GetTotalAllocatedBytes(precise: true));
         var senders = shape.Pattern == RoundPattern.AllToAll ? shape.Nodes : 1;
         var run = new RoundRun(length, senders);
         await (shape.Pattern == RoundPattern.Ask ? Ask(run) : Tell(run, senders));
@@ -58,8 +57,7 @@ internal sealed class RoundGroup(RoundShape shape, RoundSide side) : IAsyncDispo
         return new(
             MedianInterval.Of(run.Durations.Select(duration => duration.TotalMicroseconds)).Median,
             (Environment.CpuUsage.TotalTime - cpu).TotalMicroseconds / rounds,
-            (GC.GetTotalAllocatedBytes(precise: true) - bytes) / rounds,
-            (FrameCounter.Frames - frames) / rounds);
+            (GC.GetTotalAllocatedBytes(precise: true) - bytes) / rounds);
     }
 
     public async ValueTask DisposeAsync()

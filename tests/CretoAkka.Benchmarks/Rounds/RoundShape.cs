@@ -65,5 +65,4 @@ internal enum RoundPattern
 /// <param name="Time">The median time from the start of a round to its quorum, in microseconds.</param>
 /// <param name="Cpu">The mean processor time, in microseconds.</param>
 /// <param name="Bytes">The mean number of allocated bytes.</param>
-/// <param name="Frames">The mean number of Akka.Remote's frames.</param>
-internal sealed record RoundCost(double Time, double Cpu, double Bytes, double Frames);
+internal sealed record RoundCost(double Time, double Cpu, double Bytes);
