@@ -114,11 +114,14 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
         _own = null;
     }
 
-    private Welcome Sign(HandshakeData handshake, long ping, ReadOnlyMemory<byte> ownKey) =>
-        new(node.Name, handshake.Nonce, node.Incarnation, ping, handshake.Version)
+    private Welcome Sign(HandshakeData handshake, long ping, ReadOnlyMemory<byte> ownKey)
+    {
+        var version = AgreedVersion(handshake.HighestVersion);
+        return new(node.Name, handshake.Nonce, node.Incarnation, ping, version)
         {
-            Proof = new(ownKey, by.Sign(handshake.Welcome(ping, node.Incarnation, handshake.Version, ownKey.Span))),
+            Proof = new(ownKey, by.Sign(handshake.Welcome(ping, node.Incarnation, version, ownKey.Span))),
         };
+    }
 
     private static bool IsRevoked(SessionRecord session) => session.Proof is { IsRevoked: true };
 
@@ -133,7 +136,7 @@ internal sealed class InboundHandshake(IPeerAuthenticator by, PeerId peer, NodeC
         var key = _own.PublicKey;
         if (_own.Agree(handshake.Key.Span) is not { } secret)
             return null;
-        var keys = handshake.Keys(secret, node.Incarnation, handshake.Version, key.Span);
+        var keys = handshake.Keys(secret, node.Incarnation, AgreedVersion(handshake.HighestVersion), key.Span);
         var agreed = new AgreedKeys(handshake, key, keys);
         sessions.Propose(handshake.Nonce, handshake.Incarnation, agreed);
         return agreed;
