@@ -58,7 +58,8 @@ internal record Outgoing(int Serializer, string Manifest, ReadOnlyMemory<byte> D
         if (!HasRawBytes)
             return this;
         var json = RawBytes.ToBase64(Data.Span);
-        return this with { Data = json, Bytes = Bytes - Data.Length + json.Length, HasRawBytes = false, Holders = null };
+        var (bytes, holders) = (Bytes - Data.Length + json.Length, Holders is null ? null : new HolderCount());
+        return this with { Data = json, Bytes = bytes, HasRawBytes = false, Holders = holders };
     }
 
     /// <summary>Returns this message without the original object. The codec must be able to read it.</summary>

@@ -9,6 +9,7 @@ internal sealed class SerializeOnce(PayloadCodec codec, object payload)
     private readonly Lock _lock = new();
     private Written? _forSessions;
     private Written? _plain;
+    private Outgoing? _asPlainJson;
 
     /// <summary>The message.</summary>
     public object Payload => payload;
@@ -39,6 +40,13 @@ internal sealed class SerializeOnce(PayloadCodec codec, object payload)
             (written, refusal) = (cached.Message, cached.Refusal);
         }
         return written is not null;
+    }
+
+    /// <summary>Returns the form for sessions as <see cref="Outgoing.AsPlainJson"/> does, but only once.</summary>
+    public Outgoing? AsPlainJson()
+    {
+        lock (_lock)
+            return _asPlainJson ??= _forSessions?.Message?.AsPlainJson();
     }
 
     private ref Written? Cached(bool isPlain) => ref isPlain ? ref _plain : ref _forSessions;

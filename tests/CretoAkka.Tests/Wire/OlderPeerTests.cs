@@ -35,6 +35,23 @@ public sealed class OlderPeerTests : DetourNetworkTest
     }
 
     [Fact]
+    public void Older_peers_share_the_bytes_of_a_broadcast()
+    {
+        Start(hocon: Messages, beforeMeeting: () =>
+        {
+            Watch();
+            Network.Wire("a", "c").Carries = Network.Wire("a", "b").Carries;
+        });
+
+        A.Circuits.Broadcast(Entry.Of(1, 100));
+        Network.Pass(Seconds(2));
+
+        var sent = Network.LogOf<Frame>("a").SelectMany(frame => frame.What.Payloads).ToList();
+        Assert.Equal(2, sent.Count);
+        Assert.True(sent[0].Data.Span.Overlaps(sent[1].Data.Span) && !RawBytes.AreIn(sent[0].Data.Span));
+    }
+
+    [Fact]
     public void Messages_that_wait_or_are_in_flight_reach_a_peer_that_returns_with_the_older_version()
     {
         _isOld = false;
