@@ -208,10 +208,12 @@ public sealed class SocketTransport : Transport
         var (paths, node) = (DirectPaths.Of(System), connection.RemoteAddress.WithProtocol($"akka.{SchemeIdentifier}"));
         connection.Direct = isDialled ? paths.AddDialled(node, connection) : paths.AddAccepted(connection, _log);
         await connection.RunAsync(_time, _log).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        paths.Remove(node, connection.Direct);
         await ended.CancelAsync().ConfigureAwait(false);
+        await paths.RemoveAsync(node, connection.Direct, WaitForAkkaAsync).ConfigureAwait(false);
         await watch.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
+
+    private Task WaitForAkkaAsync() => Task.Delay(_settings.ConnectionTimeout, _time, _stop.Token);
 
     // Makes Shutdown wait for a task.
     private async Task TrackAsync(Task task)

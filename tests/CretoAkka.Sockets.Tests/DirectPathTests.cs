@@ -105,8 +105,37 @@ public sealed class DirectPathTests(Certificates certificates) : TransportTest(c
         Assert.False(path.Acceptor.TryHold(DirectPaths.MaxHeldBytes));
 
         path.Near.Close();
-        await Await.ThatAsync(() => path.Acceptor.TryHold(DirectPaths.MaxHeldBytes), "the memory is free");
+        await AdvanceUntilAsync(
+            Await.ThatAsync(() => path.Acceptor.TryHold(DirectPaths.MaxHeldBytes), "the memory is free"));
         Assert.Null(path.Acceptor.From(lane.Token));
+    }
+
+    [Fact]
+    public async Task Frames_that_have_arrived_outlast_their_connection_until_Akka_has_opened_their_lane()
+    {
+        var path = await ConnectAsync();
+        var lane = path.LaneOf(sender: 1)!.Value;
+        path.Write(lane, 1, 2);
+
+        path.Near.Close();
+        await Task.WhenAll(path.Far.EndsAsync(), path.Near.EndsAsync());
+        await Await.ThatAsync(() => path.Dialler.To(path.Node) is null, "the path has ended");
+        Open(path, lane);
+
+        Assert.Equal([1, 2], _received);
+    }
+
+    [Fact]
+    public async Task A_plain_message_sends_the_next_frame_through_Akka_and_makes_every_lane_new()
+    {
+        var path = await ConnectAsync();
+        var before = new[] { path.LaneOf(sender: 1), path.LaneOf(sender: 2) };
+
+        path.Writer.OnPlainMessage();
+
+        Assert.Null(path.LaneOf(sender: 1));
+        Assert.Empty(before.Intersect([path.LaneOf(sender: 2), path.LaneOf(sender: 1)]));
+        Assert.Equal(before[1]!.Value with { Number = 4, IsNew = false }, path.LaneOf(sender: 1));
     }
 
     [Fact]

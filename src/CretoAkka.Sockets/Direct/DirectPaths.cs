@@ -18,8 +18,8 @@ namespace CretoAkka.Sockets.Direct;
 /// then on writes its frames with that number.
 /// </item>
 /// <item>
-/// The acceptor holds those frames until that message arrives. So they pass none of the circuit's earlier frames, and
-/// count only on an association that Akka has accepted.
+/// The acceptor holds those frames until that message arrives. So they pass nothing that was sent before, and count
+/// only on an association that Akka has accepted.
 /// </item>
 /// </list>
 /// <para>The token and the frames of a lane begin with a zero byte, as no message of Akka's does.</para>
@@ -63,12 +63,19 @@ internal sealed class DirectPaths
     }
 
     /// <summary>Removes a connection that has ended. A newer one to the same address stays.</summary>
-    public void Remove(Address node, IDirectEnd end)
+    /// <param name="node">The address at its other end.</param>
+    /// <param name="end">Its end of the direct path.</param>
+    /// <param name="wait">Gives Akka the time to deliver the messages for which frames are still held.</param>
+    public async Task RemoveAsync(Address node, IDirectEnd end, Func<Task> wait)
     {
         if (end is DirectWriter writer)
             _dialled.TryRemove(new(node, writer));
-        else if (end is DirectReader reader && _accepted.TryRemove(reader.Token, out _))
-            reader.Close();
+        if (end is not DirectReader reader)
+            return;
+        if (reader.HoldsFrames)
+            await wait().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _accepted.TryRemove(reader.Token, out _);
+        reader.Close();
     }
 
     /// <summary>Reserves memory for a frame that waits for its lane. All connections share the limit.</summary>

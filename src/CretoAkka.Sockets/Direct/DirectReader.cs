@@ -15,6 +15,15 @@ internal sealed class DirectReader(Connection connection, DirectPaths paths, Tra
 
     public Guid Token { get; } = Guid.NewGuid();
 
+    public bool HoldsFrames
+    {
+        get
+        {
+            lock (_lock)
+                return _held.Count > 0;
+        }
+    }
+
     /// <inheritdoc/>
     public bool TryHandle(ReadOnlyMemory<byte> frame)
     {
@@ -41,7 +50,7 @@ internal sealed class DirectReader(Connection connection, DirectPaths paths, Tra
         }
     }
 
-    /// <summary>Discards the frames that still wait, because the connection has ended.</summary>
+    /// <summary>Discards the frames that still wait, because Akka has refused or lost their association.</summary>
     public void Close()
     {
         lock (_lock)

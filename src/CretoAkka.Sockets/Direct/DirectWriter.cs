@@ -12,23 +12,36 @@ internal sealed class DirectWriter(Connection connection) : IDirectEnd
     private readonly Dictionary<long, uint> _lanes = [];
     private uint _lastLane;
     private Guid? _token;
+    private bool _followsPlainMessage;
     private volatile bool _hasAsked;
 
-    /// <summary>Returns the lane of a sender. Returns null until the other end has agreed.</summary>
+    /// <summary>Returns the lane for a sender's next frame, or null if that frame must go through Akka.</summary>
     /// <param name="sender">Identifies the sender.</param>
     /// <param name="asksAgain">Whether to repeat an unanswered request, because the peer may have been starting.</param>
     public Lane? LaneOf(long sender, bool asksAgain)
     {
         lock (_lock)
         {
+            (var followsPlainMessage, _followsPlainMessage) = (_followsPlainMessage, false);
             if (_token is { } token)
-                return _lanes.TryGetValue(sender, out var lane) ? new(token, lane, IsNew: false) : Open(sender, token);
+                return followsPlainMessage ? null : Find(sender, token);
             if (_hasAsked && !asksAgain)
                 return null;
             _hasAsked = true;
         }
         connection.Write([]);
         return null;
+    }
+
+    /// <summary>Closes all lanes, so that no later frame passes a message that Akka has just been given.</summary>
+    /// <remarks>The next frame goes through Akka too, which costs less than a new lane after each message.</remarks>
+    public void OnPlainMessage()
+    {
+        lock (_lock)
+        {
+            _lanes.Clear();
+            _followsPlainMessage = true;
+        }
     }
 
     /// <summary>Writes a frame. Returns false if the connection is closing, or the frame is too large for it.</summary>
@@ -53,8 +66,10 @@ internal sealed class DirectWriter(Connection connection) : IDirectEnd
     }
 
     // The numbers in use stay consecutive, so the other end has a slot for each.
-    private Lane Open(long sender, Guid token)
+    private Lane Find(long sender, Guid token)
     {
+        if (_lanes.TryGetValue(sender, out var lane))
+            return new(token, lane, IsNew: false);
         if (_lanes.Count == DirectPaths.MaxLanes)
             _lanes.Clear();
         return new(token, _lanes[sender] = ++_lastLane, IsNew: true);

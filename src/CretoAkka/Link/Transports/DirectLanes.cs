@@ -1,5 +1,6 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
+using CretoAkka.AkkaInternals;
 using CretoAkka.Configuration;
 using CretoAkka.Sockets.Direct;
 using CretoAkka.Wire;
@@ -20,7 +21,8 @@ internal sealed class DirectLanes
     {
         (_paths, _serializer, _node) = (DirectPaths.Of(system), new(system), node);
         // An adapter may encrypt, delay or drop Akka's bytes, and must not be bypassed. Our filter admits all frames.
-        _paths.IsEnabled = !RemoteProtection.HasOtherAdapters(system.Settings.Config);
+        _paths.IsEnabled = !RemoteProtection.HasOtherAdapters(system.Settings.Config)
+            && RemoteSends.TryObserve(system, OnSentThroughAkka);
     }
 
     /// <summary>Sends a message on its sender's lane. Returns false if it must go through Akka.Remote.</summary>
@@ -56,4 +58,10 @@ internal sealed class DirectLanes
                 refuse(e.Message);
             }
         });
+
+    private void OnSentThroughAkka(object message, Address node)
+    {
+        if (message is not ISessionMessage)
+            _paths.To(node)?.OnPlainMessage();
+    }
 }

@@ -23,6 +23,9 @@ public abstract class DirectLaneTest : RemoteNetworkTest
     /// <summary>The numbers of the entries that have reached a process of b, or -1 for a changed one.</summary>
     protected ConcurrentQueue<int> Arrived { get; private set; } = [];
 
+    /// <summary>The numbers that have come by plain Tell. They are among the <see cref="Arrived"/> too.</summary>
+    protected ConcurrentQueue<int> Plain { get; } = [];
+
     /// <summary>The frames and acknowledgements that Akka.Remote's own actors have received, on any node.</summary>
     protected int ThroughAkka => Volatile.Read(ref _throughAkka);
 
@@ -52,7 +55,7 @@ public abstract class DirectLaneTest : RemoteNetworkTest
         node.System.EventStream.Subscribe(new RecordingRef(node.System, OnLogged), typeof(LogEvent));
         node.Circuits.RegisterMessage<Entry>();
         var arrived = name == "b" ? Arrived = [] : [];
-        node.System.ActorOf(Props.Create(() => new Target(arrived)), "target");
+        node.System.ActorOf(Props.Create(() => new Target(arrived, Plain)), "target");
         return node;
     }
 
@@ -107,10 +110,11 @@ public abstract class DirectLaneTest : RemoteNetworkTest
 
     private sealed class Target : ReceiveActor
     {
-        public Target(ConcurrentQueue<int> arrived)
+        public Target(ConcurrentQueue<int> arrived, ConcurrentQueue<int> plain)
         {
             Receive<Entry>(entry =>
                 arrived.Enqueue(entry.Data.SequenceEqual(Entry.Of(entry.Number).Data) ? entry.Number : -1));
+            Receive<int>(number => Array.ForEach([plain, arrived], numbers => numbers.Enqueue(number)));
             Receive<string>(text => Sender.Tell(text));
         }
     }

@@ -43,6 +43,33 @@ public sealed class DirectLaneTests : DirectLaneTest
         Assert.InRange(ThroughAkka - before, 10, int.MaxValue);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(7)]
+    [InlineData(300)]
+    public async Task No_entry_passes_an_earlier_plain_Tell_and_the_direct_path_resumes(int burst)
+    {
+        var (a, b) = (Start("a"), Start("b"));
+        Introduce(a, b);
+        await SendUntilDirectAsync(a);
+        var target = await a.System.ActorSelection(b.AddressOf("target")).ResolveOne(Await.Limit);
+
+        for (var number = Arrived.Count; number < 600;)
+        {
+            for (var i = 0; i < burst; i++, number += 3)
+            {
+                target.Tell(number);
+                a.Circuits.Send("b", Entry.Of(number + 1));
+                a.Circuits.Send("b", Entry.Of(number + 2));
+            }
+            await Await.ThatAsync(() => Arrived.Count == number, "the burst arrives");
+        }
+        var arrived = Arrived.ToList();
+
+        Assert.All(Plain, plain => Assert.True(arrived.IndexOf(plain) < arrived.IndexOf(plain + 1), $"{plain}"));
+        await SendUntilDirectAsync(a);
+    }
+
     [Fact]
     public async Task A_quarantined_node_is_heard_no_more()
     {
