@@ -11,10 +11,10 @@ internal sealed record RoundShape(string Name, string What, int Nodes, RoundPatt
     public static readonly RoundShape[] All =
     [
         new("ask", "one Ask at a time", 2, RoundPattern.Ask),
-        new("leader-16", "one leader, 16 nodes", 16, RoundPattern.Leader) { Recorded = 0.73 },
-        new("all-16", "all to all, 16 nodes", 16, RoundPattern.AllToAll) { Recorded = 1.25 },
+        new("leader-16", "one leader, 16 nodes", 16, RoundPattern.Leader) { Recorded = 0.7 },
+        new("all-16", "all to all, 16 nodes", 16, RoundPattern.AllToAll) { Recorded = 1.14 },
         new("paced", "five requests a second", 2, RoundPattern.Ask) { Pause = TimeSpan.FromMilliseconds(200) },
-        FourNodes("leader-4", inFlight: 1) with { Recorded = 0.6, RecordsBound = 0.5 },
+        FourNodes("leader-4", inFlight: 1) with { Recorded = 0.5, RecordsBound = 0.5 },
         FourNodes("leader-4x8", inFlight: 8) with { RecordsBound = 0.2 },
         FourNodes("leader-4x64", inFlight: 64) with { RecordsBound = 0.12 },
     ];
