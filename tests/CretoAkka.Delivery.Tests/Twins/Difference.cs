@@ -30,6 +30,9 @@ internal static class Difference
     /// <summary>A reply may overtake a message to another actor, if each actor is a peer.</summary>
     public const string SeveralPeers = "Several peers on one node";
 
+    /// <summary>A program sends all of its messages over circuits, or none.</summary>
+    public const string LaterPlainTell = "A later plain `Tell` to the same node";
+
     /// <summary>Programs send only <see cref="Note"/>, with the shapes of <see cref="IEnclosure"/>.</summary>
     public const string MessageTypes = "Message types";
 
@@ -47,7 +50,7 @@ internal static class Difference
 
     public static IReadOnlyList<string> All { get; } =
     [
-        DirectAsk, Restart, Watch, SenderPath, ForwardedReply, BlockedReply, SeveralPeers, MessageTypes, Hashing,
-        ThirdNode, ClusterWatch, Nat,
+        DirectAsk, Restart, Watch, SenderPath, ForwardedReply, BlockedReply, SeveralPeers, LaterPlainTell,
+        MessageTypes, Hashing, ThirdNode, ClusterWatch, Nat,
     ];
 }
