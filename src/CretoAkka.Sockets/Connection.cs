@@ -26,12 +26,21 @@ internal sealed class Connection(
 
     private readonly SendBuffer _output = new(settings.Framing);
     private readonly TaskCompletionSource _closing = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile bool _hasGreeted;
 
     /// <summary>Sees each incoming frame before Akka does. Set it before the connection runs.</summary>
     public IDirectEnd? Direct { get; set; }
 
+    /// <summary>Whether Akka has written its first frame, which is its handshake.</summary>
+    public bool HasGreeted => _hasGreeted;
+
     /// <inheritdoc/>
-    public override bool Write(ByteString payload) => Write(payload.Span);
+    public override bool Write(ByteString payload)
+    {
+        var isAdded = Write(payload.Span);
+        _hasGreeted = true;
+        return isAdded;
+    }
 
     /// <summary>Adds a frame. Returns false if the connection is closing.</summary>
     public bool Write(ReadOnlySpan<byte> payload) =>

@@ -58,6 +58,22 @@ public sealed class DirectPathTests(Certificates certificates) : TransportTest(c
     }
 
     [Fact]
+    public async Task No_request_precedes_the_handshake_of_Akka()
+    {
+        var (from, to) = (await ListenAsync(Driver.Sockets), await ListenAsync(Driver.Sockets));
+        var (near, far) = (await from.DialAsync(to.Address), await to.AcceptAsync());
+        var dialler = DirectPaths.Of(from.Transport.System);
+        dialler.IsEnabled = DirectPaths.Of(to.Transport.System).IsEnabled = true;
+        var writer = dialler.To(to.Address.WithProtocol("akka.tcp"))!;
+
+        writer.LaneOf(sender: 1, asksAgain: true);
+        await near.DeliversToAsync(far);
+        await far.DeliversToAsync(near);
+
+        Assert.Null(writer.LaneOf(sender: 1, asksAgain: false));
+    }
+
+    [Fact]
     public async Task Repeated_requests_get_one_answer()
     {
         var node = await ListenAsync(Driver.Sockets);

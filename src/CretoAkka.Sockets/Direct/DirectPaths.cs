@@ -11,7 +11,7 @@ namespace CretoAkka.Sockets.Direct;
 /// <remarks>
 /// <para>A direct path leads from the node that has dialled a connection to the node that has accepted it:</para>
 /// <list type="number">
-/// <item>The dialler writes an empty frame, which every other transport ignores.</item>
+/// <item>After Akka's handshake, the dialler writes an empty frame, which every other transport ignores.</item>
 /// <item>The acceptor answers with a random token that names the connection.</item>
 /// <item>
 /// A circuit opens a lane: it sends the token and the lane's number in an ordinary message of Akka.Remote, and from

@@ -25,7 +25,7 @@ internal sealed class DirectWriter(Connection connection) : IDirectEnd
             (var followsPlainMessage, _followsPlainMessage) = (_followsPlainMessage, false);
             if (_token is { } token)
                 return followsPlainMessage ? null : Find(sender, token);
-            if (_hasAsked && !asksAgain)
+            if (!connection.HasGreeted || (_hasAsked && !asksAgain))
                 return null;
             _hasAsked = true;
         }
