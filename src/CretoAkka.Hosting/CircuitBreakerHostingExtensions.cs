@@ -25,9 +25,9 @@ public static class CircuitBreakerHostingExtensions
     /// <remarks>
     /// <para>
     /// Call this method after <c>AddHocon</c> and <c>AddSetup</c>, because it completes the settings of Akka.Remote:
-    /// it adds the defaults of <c>reference.conf</c>, and with signing keys also untrusted mode and the filter. Call it
-    /// before <c>WithActors</c>, so that your actors find the circuits' supervisor in the registry, under the key
-    /// <see cref="PeerSupervisor"/>.
+    /// it adds the defaults of <c>reference.conf</c>, and with signing keys also untrusted mode and the filter. The
+    /// start warns of later HOCON that these overrule. Call this method before <c>WithActors</c>, so that your actors
+    /// find the circuits' supervisor in the registry, under the key <see cref="PeerSupervisor"/>.
     /// </para>
     /// <para>
     /// If a setting is wrong, the host fails to start with a <see cref="CretoConfigurationException"/> that holds one
@@ -156,12 +156,12 @@ public static class CircuitBreakerHostingExtensions
     private static void Protect(AkkaConfigurationBuilder builder)
     {
         if (builder.Setups.Any(setup => setup is PeerCircuitsSetup { Authenticator: not null }))
-            builder.AddHocon(RemoteProtection.Above(builder.Configuration.Value), HoconAddMode.Prepend);
+            HoconOrder.AddProtection(builder);
     }
 
     private static void Start(AkkaConfigurationBuilder builder)
     {
-        builder.AddHocon(AkkaSection(builder.Configuration.GetOrElse(Config.Empty)), HoconAddMode.Append);
+        HoconOrder.AddDefaults(builder, AkkaSection(builder.Configuration.GetOrElse(Config.Empty)));
         HostShutdown.AddTo(builder);
         builder.AddSetup(new CreationSetup(static (system, circuits) =>
             DependencyResolver.For(system).Resolver.GetService<HostCircuits>()?.OnCreated(circuits)));

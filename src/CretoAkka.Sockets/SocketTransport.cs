@@ -78,8 +78,7 @@ public sealed class SocketTransport : Transport
     public override async Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
     {
         // Thrown from the constructor, these errors would hide behind a TargetInvocationException.
-        if (_settings.Unsupported is { } key)
-            throw TransportSettings.NeedsDotNetty($"{TransportSettings.Section}.{key}", "Remove that setting");
+        _settings.RefuseUnsupported();
         _ = _tls?.Value;
         var socket = await BindAsync().ConfigureAwait(false);
         var port = _settings.PublicPort ?? ((IPEndPoint)socket.LocalEndPoint!).Port;
@@ -116,6 +115,18 @@ public sealed class SocketTransport : Transport
         await _stop.CancelAsync().ConfigureAwait(false);
         await Task.WhenAll(_running.Keys).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return true;
+    }
+
+    /// <summary>Reads the settings and the certificates as a node without setups does, but opens no socket.</summary>
+    /// <exception cref="ConfigurationException">The node would not start.</exception>
+    internal static void Check(Config root)
+    {
+        var settings = new TransportSettings(root, root.GetConfig(TransportSettings.Section));
+        settings.RefuseUnsupported();
+        if (settings.Ssl is { } ssl)
+            _ = new TlsCredentials(
+                new TlsSettings(ssl, settings.AuthorityFile, setup: null),
+                new TransportLog(NoLogger.Instance, TimeProvider.System));
     }
 
     private TlsHandshake StartTls(Config ssl)

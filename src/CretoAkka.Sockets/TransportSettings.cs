@@ -10,6 +10,8 @@ internal sealed class TransportSettings
 
     private const int MinFrameSize = 32_000;
 
+    private readonly string? _unsupported;
+
     /// <summary>Reads the settings.</summary>
     /// <param name="root">The configuration of the actor system.</param>
     /// <param name="section">The transport's section.</param>
@@ -18,26 +20,27 @@ internal sealed class TransportSettings
     {
         // Akka still lets the section of DotNetty's predecessor override every setting, including those of TLS.
         var tcp = root.GetConfig("akka.remote.helios.tcp") is { } helios ? helios.WithFallback(section) : section;
-        Unsupported = tcp.GetString("transport-protocol", "tcp") is not ("tcp" or "TCP") ? "transport-protocol"
-            : tcp.GetBoolean("enable-backwards-compatibility") ? "enable-backwards-compatibility"
+        var isTcp = "tcp".Equals(tcp.GetString("transport-protocol", "tcp"), StringComparison.OrdinalIgnoreCase);
+        _unsupported = !isTcp ? "transport-protocol"
+            : Switch(tcp, "enable-backwards-compatibility") ? "enable-backwards-compatibility"
             : null;
         Hostname = Text(tcp, "hostname") ?? "0.0.0.0";
-        Port = tcp.GetInt("port", 2552);
+        Port = Number(tcp, "port", 2552);
         PublicHostname = Text(tcp, "public-hostname") ?? Hostname;
-        PublicPort = tcp.GetInt("public-port") is > 0 and var port ? port : null;
-        DnsFamily = tcp.GetBoolean("dns-use-ipv6") ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork;
-        EnforcesFamily = tcp.GetBoolean("enforce-ip-family");
-        Backlog = tcp.GetInt("backlog", 4096);
-        NoDelay = tcp.GetBoolean("tcp-nodelay", true);
-        KeepAlive = tcp.GetBoolean("tcp-keepalive", true);
+        PublicPort = Number(tcp, "public-port", 0) is > 0 and var port ? port : null;
+        DnsFamily = Switch(tcp, "dns-use-ipv6") ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork;
+        EnforcesFamily = Switch(tcp, "enforce-ip-family");
+        Backlog = Number(tcp, "backlog", 4096);
+        NoDelay = Switch(tcp, "tcp-nodelay", true);
+        KeepAlive = Switch(tcp, "tcp-keepalive", true);
         SharesPort = string.Equals(tcp.GetString("tcp-reuse-addr"), "on", StringComparison.OrdinalIgnoreCase);
         SendBufferSize = Size(tcp, "send-buffer-size");
         ReceiveBufferSize = Size(tcp, "receive-buffer-size");
-        ConnectionTimeout = tcp.GetTimeSpan("connection-timeout", TimeSpan.FromSeconds(15));
-        AcknowledgementTimeout = tcp.GetTimeSpan("acknowledgement-timeout", TimeSpan.Zero);
+        ConnectionTimeout = Duration(tcp, "connection-timeout", TimeSpan.FromSeconds(15));
+        AcknowledgementTimeout = Duration(tcp, "acknowledgement-timeout", TimeSpan.Zero);
         CloseTimeout = root.GetTimeSpan("akka.remote.flush-wait-on-shutdown", TimeSpan.FromSeconds(2));
-        LogsTraffic = tcp.GetBoolean("log-transport");
-        Ssl = tcp.GetBoolean("enable-ssl") ? tcp.GetConfig("ssl") ?? Config.Empty : null;
+        LogsTraffic = Switch(tcp, "log-transport");
+        Ssl = Switch(tcp, "enable-ssl") ? tcp.GetConfig("ssl") ?? Config.Empty : null;
         AuthorityFile = tcp.HasPath(TlsSettings.AuthorityKey) ? Text(tcp, TlsSettings.AuthorityKey) ?? "" : null;
         Framing = new Framing(
             Size(tcp, "maximum-frame-size") ?? 128_000,
@@ -45,9 +48,6 @@ internal sealed class TransportSettings
         if (Framing.MaxLength < MinFrameSize)
             throw Invalid("maximum-frame-size", tcp.GetString("maximum-frame-size"), "at least 32000b");
     }
-
-    /// <summary>The key of a setting that only DotNetty can honour, or null.</summary>
-    public string? Unsupported { get; }
 
     public string Hostname { get; }
 
@@ -98,6 +98,13 @@ internal sealed class TransportSettings
 
     public Framing Framing { get; }
 
+    /// <summary>Throws if there is a setting that only DotNetty can honour.</summary>
+    public void RefuseUnsupported()
+    {
+        if (_unsupported is not null)
+            throw NeedsDotNetty($"{Section}.{_unsupported}", "Remove that setting");
+    }
+
     /// <summary>Returns the text of a key, or null if it is missing or blank.</summary>
     public static string? Text(Config config, string key) =>
         config.GetString(key) is var text && !string.IsNullOrWhiteSpace(text) ? text : null;
@@ -115,8 +122,32 @@ internal sealed class TransportSettings
     public static string Expected(string key, string? value, string expected) =>
         $"{Section}.{key} is '{value}'; expected {expected}.";
 
+    private static bool Switch(Config tcp, string key, bool otherwise = false) =>
+        Read(tcp, key, "on or off", () => tcp.GetBoolean(key, otherwise));
+
+    private static int Number(Config tcp, string key, int otherwise) =>
+        Read(tcp, key, "a whole number", () => tcp.GetInt(key, otherwise));
+
+    private static TimeSpan Duration(Config tcp, string key, TimeSpan otherwise) =>
+        Read(tcp, key, "a duration with its unit, like 5s", () => tcp.GetTimeSpan(key, otherwise));
+
     private static int? Size(Config tcp, string key) =>
-        tcp.GetByteSize(key, null) is > 0 and var size ? (int)Math.Min(size, int.MaxValue) : null;
+        Read(tcp, key, "a size, like 256000b", () => tcp.GetByteSize(key, null)) is > 0 and var size
+            ? (int)Math.Min(size, int.MaxValue)
+            : null;
+
+    // Akka's own errors name neither the key nor the value.
+    private static T Read<T>(Config tcp, string key, string expected, Func<T> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            throw Invalid(key, tcp.GetString(key), expected);
+        }
+    }
 
     // The first choice is the default.
     private static string Choice(Config tcp, string key, params string[] choices)

@@ -101,7 +101,7 @@ internal sealed class CircuitEndpoints
             source.Node,
             view.Feed.Instance,
             CircuitFeed.IntervalFor(peers).TotalSeconds,
-            [.. settings.Nodes],
+            [.. settings.Origins],
             settings.AllowControl,
             panel is null
                 ? null

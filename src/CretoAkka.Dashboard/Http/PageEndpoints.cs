@@ -39,7 +39,7 @@ internal sealed class PageEndpoints
     {
         if (RequestedInstance.Of(context, _views) is not { } view)
             return RequestedInstance.RefuseAsync(context);
-        var nodes = string.Concat(view.Source.Settings.Nodes.Select(node => " " + node));
+        var nodes = string.Concat(view.Source.Settings.Origins.Select(node => " " + node));
         context.Response.Headers.ContentSecurityPolicy =
             $"default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'{nodes}; "
             + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";

@@ -30,7 +30,7 @@ internal static class Responses
     public static void SetCorsHeaders(HttpContext context, DashboardSettings settings)
     {
         context.Response.Headers.Append("Vary", "Origin");
-        if (context.Request.Headers.Origin is [{ } origin] && settings.Nodes.Any(
+        if (context.Request.Headers.Origin is [{ } origin] && settings.Origins.Any(
                 node => node == origin || node == origin.Replace(Localhost, Loopback, StringComparison.Ordinal)))
             context.Response.Headers.AccessControlAllowOrigin = origin;
     }

@@ -186,14 +186,19 @@ public sealed class CretoConfiguration
 
     /// <summary>
     /// Returns all problems of the configuration instead of throwing an exception. The problems include values in the
-    /// section <c>akka</c> that Akka cannot use. The result is empty if the configuration is valid.
+    /// section <c>akka</c> that Akka cannot use, and whatever the transport would refuse. For that, the check reads the
+    /// certificates that the configuration names. The result is empty if the configuration is valid.
     /// </summary>
     public ImmutableArray<ConfigurationProblem> Check()
     {
         try
         {
-            var whole = (ObjectNode)Resolver().Resolve()!;
-            return [.. ProblemsOf(new InstancesReader(Section())), .. new AkkaKeys(whole).Impossible];
+            var akka = new AkkaKeys((ObjectNode)Resolver().Resolve()!).Impossible;
+            return
+            [
+                .. ProblemsOf(new InstancesReader(Section())),
+                .. akka.IsEmpty ? TransportCheck.Problems(ToConfig()) : akka,
+            ];
         }
         catch (CretoConfigurationException unreadable)
         {
@@ -223,15 +228,19 @@ public sealed class CretoConfiguration
     /// file overrides; a section of <c>creto</c> in the wrong place; a <c>request-timeout</c> while the adaptive
     /// timeout is on; a setting of a rule that is not enabled; and a misspelt key or unusable value in the section
     /// <c>akka</c>. Also warns if there are too few members to tolerate a fault, if a member's name looks misspelt, or
-    /// if a percentile looks like a fraction. The circuits log these warnings when they start.
+    /// if a percentile looks like a fraction. The circuits log these warnings when they start. One more warning is
+    /// only for a check: that TLS is on without a certificate.
     /// </summary>
     /// <exception cref="CretoConfigurationException">A substitution cannot be resolved.</exception>
     public ImmutableArray<ConfigurationProblem> Warnings() =>
-        [.. WithoutEffect(), .. NoFaultTolerated.Find((ObjectNode)Resolver().Resolve()!)];
+    [
+        .. WithoutEffect(), .. NoFaultTolerated.Find((ObjectNode)Resolver().Resolve()!),
+        .. TransportCheck.Warnings(ToConfig()),
+    ];
 
     /// <summary>
-    /// Returns the <see cref="Warnings"/>, except the warning about too few members. The circuits log that warning
-    /// themselves, when an epoch is declared.
+    /// Returns the <see cref="Warnings"/>, except those about TLS and about too few members. The circuits log the
+    /// latter themselves, when an epoch is declared.
     /// </summary>
     internal ImmutableArray<ConfigurationProblem> WithoutEffect()
     {

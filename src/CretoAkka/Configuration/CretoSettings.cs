@@ -564,6 +564,9 @@ public sealed record DashboardSettings
     /// </summary>
     public string Runbook { get; init; } = "docs/runbook.md";
 
+    /// <summary>The <see cref="Nodes"/> as a browser writes them: in lower case, and without a default port.</summary>
+    internal IEnumerable<string> Origins => Nodes.Select(node => new Uri(node).GetLeftPart(UriPartial.Authority));
+
     /// <summary>Returns whether all values are equal, including the address of each node.</summary>
     public bool Equals(DashboardSettings? other) =>
         other is not null

@@ -15,8 +15,9 @@ internal static class RemoteProtection
     /// <remarks>It is not below <c>creto</c>, because a host must know it before it reads that section.</remarks>
     public const string Switch = "akka.remote.keys-protect-remoting";
 
+    public const string TrustedPaths = "akka.remote.trusted-selection-paths";
+
     private const string UntrustedMode = "akka.remote.untrusted-mode";
-    private const string TrustedPaths = "akka.remote.trusted-selection-paths";
     private const string Filter = "CretoAkka.Sessions.RemoteFilter,CretoAkka";
     private const string Adapter = "creto-keys";
 

@@ -41,10 +41,15 @@ internal static class TlsDefaults
     }
 
     /// <summary>Refuses mutual TLS on DotNetty that would admit every authority of this machine.</summary>
-    public static void RequireOwnAuthority(ExtendedActorSystem system)
+    public static void RequireOwnAuthority(ExtendedActorSystem system) => RequireOwnAuthority(
+        system.Settings.Config,
+        system.Provider.DefaultAddress.HasGlobalScope,
+        system.Settings.Setup.Get<DotNettySslSetup>().GetOrElse(null!));
+
+    /// <inheritdoc cref="RequireOwnAuthority(ExtendedActorSystem)"/>
+    public static void RequireOwnAuthority(Config config, bool listens, DotNettySslSetup? setup)
     {
-        var config = system.Settings.Config;
-        if (UsesDotNetty(config) && (config.HasPath(AuthorityFile) || AdmitsAnyAuthority(system)))
+        if (UsesDotNetty(config) && (config.HasPath(AuthorityFile) || (listens && AdmitsAnyAuthority(config, setup))))
             throw new CretoConfigurationException(ConfigurationProblem.OfText(
                 ConfigurationOrigin.Unknown,
                 "mutual TLS on DotNetty admits a certificate from any public authority, and ignores "
@@ -54,15 +59,10 @@ internal static class TlsDefaults
                 found: null));
     }
 
-    private static bool AdmitsAnyAuthority(ExtendedActorSystem system)
-    {
-        var config = system.Settings.Config;
-        return system.Provider.DefaultAddress.HasGlobalScope && IsOn(config)
-            && (system.Settings.Setup.Get<DotNettySslSetup>() is { HasValue: true, Value: var setup }
-                ? setup is { RequireMutualAuthentication: true, SuppressValidation: false, CustomValidator: null }
-                : config.GetBoolean($"{Tcp}.ssl.require-mutual-authentication", true)
-                    && !config.GetBoolean($"{Tcp}.ssl.suppress-validation"));
-    }
+    private static bool AdmitsAnyAuthority(Config config, DotNettySslSetup? setup) => IsOn(config) && (setup is null
+        ? config.GetBoolean($"{Tcp}.ssl.require-mutual-authentication", true)
+            && !config.GetBoolean($"{Tcp}.ssl.suppress-validation")
+        : setup is { RequireMutualAuthentication: true, SuppressValidation: false, CustomValidator: null });
 
     private static bool UsesDotNetty(Config config) =>
         config.GetString(TransportClass, null) is not { } transport

@@ -34,14 +34,19 @@ public sealed class DashboardSectionTests
         Texts.Over("").WithValue("creto.dashboard.nodes", "http://a:1, http://b:2")
             .ToSettings().Dashboard.Nodes.ToArray());
 
+    [Fact]
+    public void A_node_may_be_written_in_capitals_and_with_its_default_port() => Assert.Equal(
+        ["http://a:5080", "http://b", "https://c", "https://d:80"],
+        Texts.Over("").WithValue("creto.dashboard.nodes", "HTTP://A:5080, http://b:80, https://c:443/, https://d:80")
+            .ToSettings().Dashboard.Origins);
+
     [Theory]
     [InlineData("[\"a:5080\"]")]
     [InlineData("[\"ftp://a:21\"]")]
     [InlineData("[\"http://a:5080/circuits\"]")]
     [InlineData("[\"http://me:secret@a:5080\"]")]
     [InlineData("[\"http://a:5080?x\"]")]
-    [InlineData("[\"http://A:5080\"]")]
-    [InlineData("[\"http://a:80\"]")]
+    [InlineData("[\"http://a:5080#x\"]")]
     [InlineData("[[\"http://a:5080\"]]")]
     [InlineData("{ a = 1 }")]
     public void A_value_that_is_not_a_list_of_origins_is_refused(string nodes) => Assert.EndsWith(

@@ -458,11 +458,8 @@ internal sealed class NodeAddresses(int max) : ValueKind<ImmutableArray<string>>
     public override string Write(ImmutableArray<string> value) =>
         $"[{string.Join(", ", value.IsDefault ? [] : value)}]";
 
-    // The address must have exactly the form of a browser's Origin header, so that the two can be compared as strings.
     private static bool IsAddress(string address) =>
         address is { Length: <= MaxLength }
         && Uri.TryCreate(address, UriKind.Absolute, out var uri)
-        && uri.Scheme is "http" or "https"
-        && uri.GetLeftPart(UriPartial.Authority) == address
-        && uri.UserInfo.Length == 0;
+        && uri is { Scheme: "http" or "https", UserInfo: "", PathAndQuery: "/", Fragment: "" };
 }
