@@ -23,8 +23,8 @@ public static class CircuitDashboardExtensions
     /// </exception>
     /// <remarks>
     /// <para>
-    /// The page and its API answer only this machine, until you add <c>RequireAuthorization</c> or
-    /// <c>AllowAnonymous</c>, or list another machine in <c>creto.dashboard.nodes</c>.
+    /// A reader needs a token, unless you add <c>RequireAuthorization</c> or <c>AllowAnonymous</c>. When the host has
+    /// started, it logs a link with a token that only reads. <c>creto.dashboard.token</c> works too.
     /// </para>
     /// <para>
     /// The API has <c>GET /api/circuits</c> (the state as JSON) and <c>GET /api/circuits/stream</c> (server-sent
@@ -66,15 +66,15 @@ public static class CircuitDashboardExtensions
         var services = routes.ServiceProvider;
         var time = services.GetService<TimeProvider>() ?? TimeProvider.System;
         var views = new CircuitViews(options, options.Circuits ?? (() => CircuitsOf(services)), time);
+        var group = routes.MapGroup("");
+        var page = PageEndpoints.Map(group, path, hasOwnApi: earlierPages > 0);
         if (services.GetService<IHostApplicationLifetime>() is { } lifetime)
         {
             lifetime.ApplicationStarted.Register(() => views.Main.Source.Find());
+            lifetime.ApplicationStarted.Register(() => PageAccess.LogLink(services, page, views.Main.Source.Settings));
             lifetime.ApplicationStopping.Register(views.Dispose); // Open streams would delay the shutdown.
         }
 
-        var group = routes.MapGroup("");
-        PageAccess.Guard(group, views, options.HowToOpen);
-        PageEndpoints.Map(group, path, hasOwnApi: earlierPages > 0, views);
         MapApi(group.MapGroup("").WithOrder(earlierPages), views); // For equal paths, the lowest order wins.
         if (earlierPages > 0)
             MapApi(group.MapGroup(path), views);

@@ -29,9 +29,6 @@ public sealed class CircuitDashboardOptions
 
     /// <summary>The path at which the page is mapped.</summary>
     internal string PagePath { get; init; } = "/";
-
-    /// <summary>The sentence that tells a reader on another machine what the page lacks.</summary>
-    internal string HowToOpen { get; set; } = "Add RequireAuthorization or AllowAnonymous to MapCircuitDashboard.";
 }
 
 /// <summary>A group of buttons that run commands of the application. Immutable.</summary>

@@ -32,27 +32,48 @@ internal sealed class CircuitEndpoints
         var endpoints = new CircuitEndpoints(views);
         routes.MapGet(Path, endpoints.WriteAsync);
         routes.MapGet($"{Path}/stream", endpoints.StreamAsync);
+        routes.MapMethods($"{Path}/stream", [HttpMethods.Options], endpoints.AllowTokenAsync);
     }
 
-    private Task WriteAsync(HttpContext context)
+    // A browser asks before it sends a token to another node.
+    private Task AllowTokenAsync(HttpContext context)
     {
-        if (RequestedInstance.Of(context, _views) is not { Source: var source })
-            return RequestedInstance.RefuseAsync(context);
+        Responses.SetCorsHeaders(context, (RequestedInstance.Of(context, _views) ?? _views.Main).Source.Settings);
+        context.Response.Headers.AccessControlAllowHeaders = "Authorization";
+        context.Response.StatusCode = StatusCodes.Status204NoContent;
+        return Task.CompletedTask;
+    }
+
+    // Returns the circuits that the request may read. If the request is refused, responds with the reason and returns
+    // null. The token is checked first, so only an authorized client learns that an instance does not exist.
+    private async Task<CircuitView?> AuthorizeAsync(HttpContext context)
+    {
+        var view = RequestedInstance.Of(context, _views);
+        var settings = (view ?? _views.Main).Source.Settings;
+        Responses.SetCorsHeaders(context, settings);
+        if (!PageAccess.Allows(context, settings) && !PageAccess.Allows(context, _views.Main.Source.Settings))
+            await PageAccess.RefuseAsync(context);
+        else if (view is null)
+            await RequestedInstance.RefuseAsync(context);
+        else
+            return view;
+        return null;
+    }
+
+    private async Task WriteAsync(HttpContext context)
+    {
+        if (await AuthorizeAsync(context) is not { Source: var source })
+            return;
         Responses.SetNoStoreHeaders(context);
-        Responses.SetCorsHeaders(context, source.Settings);
         context.Response.ContentType = "application/json; charset=utf-8";
-        return JsonSerializer.SerializeAsync(
+        await JsonSerializer.SerializeAsync(
             context.Response.Body, source.Read(), DashboardJson.Default.NodeJson, context.RequestAborted);
     }
 
     private async Task StreamAsync(HttpContext context)
     {
-        if (RequestedInstance.Of(context, _views) is not { } view)
-        {
-            await RequestedInstance.RefuseAsync(context);
+        if (await AuthorizeAsync(context) is not { } view)
             return;
-        }
-        Responses.SetCorsHeaders(context, view.Source.Settings);
         if (view.Feed.Join() is not { } client)
         {
             await Responses.WriteTextAsync(
@@ -65,7 +86,8 @@ internal sealed class CircuitEndpoints
         try
         {
             var seen = LastSeenEntry(view, context.Request.Headers["Last-Event-ID"]);
-            await TypedResults.ServerSentEvents(ReadEventsAsync(view, client, seen, context.RequestAborted))
+            var hello = Hello(view, PageAccess.NeedsToken(context.GetEndpoint()));
+            await TypedResults.ServerSentEvents(ReadEventsAsync(hello, view, client, seen, context.RequestAborted))
                 .ExecuteAsync(context);
         }
         finally
@@ -75,9 +97,10 @@ internal sealed class CircuitEndpoints
     }
 
     private static async IAsyncEnumerable<SseItem<string>> ReadEventsAsync(
-        CircuitView view, FeedClient client, long seen, [EnumeratorCancellation] CancellationToken cancellation)
+        string hello, CircuitView view, FeedClient client, long seen,
+        [EnumeratorCancellation] CancellationToken cancellation)
     {
-        yield return new SseItem<string>(Hello(view), "hello") { ReconnectionInterval = ReconnectDelay };
+        yield return new SseItem<string>(hello, "hello") { ReconnectionInterval = ReconnectDelay };
         await foreach (var frame in client.ReadAsync(cancellation))
         {
             // The entries are read from the timeline, not from the frame, so a dropped frame loses no entries.
@@ -93,7 +116,7 @@ internal sealed class CircuitEndpoints
         }
     }
 
-    private static string Hello(CircuitView view)
+    private static string Hello(CircuitView view, bool needsToken)
     {
         var (source, settings, panel) = (view.Source, view.Source.Settings, view.Source.Panel);
         var peers = source.Find()?.GetPeers().Count ?? 0;
@@ -105,7 +128,8 @@ internal sealed class CircuitEndpoints
             settings.AllowControl,
             panel is null
                 ? null
-                : new PanelJson(panel.Title, [.. panel.Acts.Select(act => new ActJson(act.Target, act.Name))]));
+                : new PanelJson(panel.Title, [.. panel.Acts.Select(act => new ActJson(act.Target, act.Name))]),
+            needsToken ? Tokens.ForReading(settings) : null);
         return JsonSerializer.Serialize(hello, DashboardJson.Default.HelloJson);
     }
 

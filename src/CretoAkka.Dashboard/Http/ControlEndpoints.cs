@@ -1,6 +1,4 @@
 using System.Globalization;
-using System.Security.Cryptography;
-using System.Text;
 using System.Text.Json;
 using CretoAkka.Configuration;
 using CretoAkka.Dashboard.Feeds;
@@ -66,8 +64,6 @@ internal sealed class ControlEndpoints
                 await RequestedInstance.RefuseAsync(context);
             return source;
         }
-        if (status == StatusCodes.Status401Unauthorized)
-            context.Response.Headers.WWWAuthenticate = "Bearer";
         await Responses.WriteTextAsync(context, status, sentence);
         return null;
     }
@@ -142,8 +138,6 @@ internal static class ActBody
 /// <summary>Checks whether a request may run commands.</summary>
 internal static class ControlGuard
 {
-    private const string Scheme = "Bearer ";
-
     /// <summary>Returns the status and the reason for refusing a request, or null if the request is allowed.</summary>
     public static (int Status, string Sentence)? Refuse(HttpContext context, DashboardSettings settings)
     {
@@ -153,7 +147,7 @@ internal static class ControlGuard
             return (
                 StatusCodes.Status403Forbidden,
                 "The command comes from the page of another site or node. Use this node's own page.");
-        return HasToken(context.Request, settings.Token)
+        return Tokens.IsIn(context.Request, settings.Token)
             ? null
             : (StatusCodes.Status401Unauthorized, "The bearer token, creto.dashboard.token, is missing or wrong.");
     }
@@ -163,16 +157,6 @@ internal static class ControlGuard
     private static bool IsSameOrigin(HttpRequest request) =>
         request.Headers.Origin.Count == 0
         || request.Headers.Origin is [var origin] && origin == $"{request.Scheme}://{request.Host}";
-
-    // Compares hashes instead of the tokens themselves. Hashes always have the same length, so the constant-time
-    // comparison reveals neither the content nor the length of the token.
-    private static bool HasToken(HttpRequest request, string token) =>
-        token.Length > 0
-        && request.Headers.Authorization is [{ } header]
-        && header.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase)
-        && CryptographicOperations.FixedTimeEquals(Hash(header[Scheme.Length..].Trim()), Hash(token));
-
-    private static byte[] Hash(string text) => SHA256.HashData(Encoding.UTF8.GetBytes(text));
 }
 
 /// <summary>Reads segments of a request's path.</summary>

@@ -1,50 +1,60 @@
-using System.Net;
-using CretoAkka.Dashboard.Feeds;
+using CretoAkka.Configuration;
 using Microsoft.AspNetCore.Authorization;
-using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace CretoAkka.Dashboard.Http;
 
-/// <summary>Lets a page answer only its own machine, until the application has said who may read it.</summary>
-internal static class PageAccess
+/// <summary>Asks the readers of a page for a token, unless the application has said who may read it.</summary>
+/// <remarks>The page's files hold nothing about the node, so only its state and its stream are guarded.</remarks>
+internal static partial class PageAccess
 {
-    // UseForwardedHeaders replaces the X-Forwarded headers that it has applied by X-Original ones.
-    private static readonly string[] ProxyHeaders = ["X-Forwarded-", "X-Original-", "X-Real-IP", "Forwarded", "Via"];
+    private const string Category = "CretoAkka.Dashboard";
 
-    /// <summary>Guards every endpoint of a page that has no authorization of its own.</summary>
-    public static void Guard(IEndpointConventionBuilder page, CircuitViews views, string howToOpen) =>
-        page.Finally(endpoint =>
-        {
-            if (!endpoint.Metadata.Any(IsAuthorization) && endpoint.RequestDelegate is { } answer)
-                endpoint.RequestDelegate = context => IsFromThisMachine(context) || ListsAnotherMachine(views)
-                    ? answer(context)
-                    : Responses.WriteTextAsync(
-                        context,
-                        StatusCodes.Status403Forbidden,
-                        $"This page answers only its own machine, as localhost and without a proxy. {howToOpen}");
-        });
+    /// <summary>Returns whether an endpoint has neither authorization nor <c>AllowAnonymous</c>.</summary>
+    public static bool NeedsToken(Endpoint? endpoint) =>
+        endpoint?.Metadata.Any(one => one is IAuthorizeData or AuthorizationPolicy or IAllowAnonymous) != true;
 
-    private static bool IsAuthorization(object metadata) =>
-        metadata is IAuthorizeData or AuthorizationPolicy or IAllowAnonymous;
+    /// <summary>Returns whether a request may read the circuits that have these settings.</summary>
+    public static bool Allows(HttpContext context, DashboardSettings settings) =>
+        !NeedsToken(context.GetEndpoint())
+        || Tokens.IsIn(context.Request, Tokens.ForReading(settings))
+        || Tokens.IsIn(context.Request, settings.Token);
 
-    private static bool ListsAnotherMachine(CircuitViews views) => views.Main.Source.Settings.Nodes
-        .Any(node => Uri.TryCreate(node, UriKind.Absolute, out var url) && !url.IsLoopback);
+    public static Task RefuseAsync(HttpContext context) => Responses.WriteTextAsync(
+        context,
+        StatusCodes.Status401Unauthorized,
+        "The token is missing or wrong. Use the link that the node logged at its start, or creto.dashboard.token.");
 
-    private static bool IsFromThisMachine(HttpContext context) =>
-        IsLocal(context.Connection) && IsOwnName(context.Request.Host.Host) && !IsProxied(context.Request);
+    /// <summary>Logs the link to a page that needs a token. Call this when the host has started.</summary>
+    /// <param name="services">The services of the host.</param>
+    /// <param name="page">The metadata that marks the page's endpoint.</param>
+    /// <param name="settings">The settings of the page.</param>
+    public static void LogLink(IServiceProvider services, object page, DashboardSettings settings)
+    {
+        // Only the finished endpoint has the prefixes and the conventions of the groups around it.
+        var endpoint = services.GetService<EndpointDataSource>()?.Endpoints.OfType<RouteEndpoint>()
+            .FirstOrDefault(one => one.Metadata.Contains(page));
+        if (endpoint is null || !NeedsToken(endpoint) || services.GetService<ILoggerFactory>() is not { } logs)
+            return;
+        var path = endpoint.RoutePattern.RawText?.TrimStart('/');
+        WriteLink(logs.CreateLogger(Category), $"{OriginOf(services)}/{path}#token={Tokens.ForReading(settings)}");
+    }
 
-    // A connection without an address comes through a socket file, or from a test server.
-    private static bool IsLocal(ConnectionInfo connection) => connection.RemoteIpAddress is not { } from
-        || IPAddress.IsLoopback(from)
-        || from.Equals(connection.LocalIpAddress);
+    private static string OriginOf(IServiceProvider services) =>
+        services.GetService<IServer>()?.Features.Get<IServerAddressesFeature>()?.Addresses
+            .Select(BindingAddress.Parse)
+            .Where(address => !address.IsUnixPipe && !address.IsNamedPipe)
+            .Select(address => FormattableString.Invariant($"{address.Scheme}://{HostOf(address)}:{address.Port}"))
+            .FirstOrDefault() ?? "";
 
-    // Any other name may belong to a foreign site that points it to this address (DNS rebinding).
-    private static bool IsOwnName(string host) =>
-        host.Equals("localhost", StringComparison.OrdinalIgnoreCase) || IPAddress.TryParse(host, out _);
+    private static string HostOf(BindingAddress address) =>
+        address.Host is "0.0.0.0" or "[::]" ? "localhost" : address.Host;
 
-    // By default nginx adds no header, but speaks HTTP/1.0, which no browser does.
-    private static bool IsProxied(HttpRequest request) => HttpProtocol.IsHttp10(request.Protocol)
-        || request.Headers.Keys.Any(
-            name => ProxyHeaders.Any(start => name.StartsWith(start, StringComparison.OrdinalIgnoreCase)));
+    [LoggerMessage(LogLevel.Information, "To read the live page of the circuits, open {Link}")]
+    private static partial void WriteLink(ILogger log, string link);
 }

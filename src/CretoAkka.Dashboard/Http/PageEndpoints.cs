@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Encodings.Web;
-using CretoAkka.Dashboard.Feeds;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -13,10 +12,8 @@ namespace CretoAkka.Dashboard.Http;
 internal sealed class PageEndpoints
 {
     private readonly string _fromPageToApi;
-    private readonly CircuitViews _views;
 
-    private PageEndpoints(string fromPageToApi, CircuitViews views) =>
-        (_fromPageToApi, _views) = (fromPageToApi, views);
+    private PageEndpoints(string fromPageToApi) => _fromPageToApi = fromPageToApi;
 
     /// <summary>Maps the endpoints.</summary>
     /// <param name="routes">The route group to which the endpoints are added.</param>
@@ -25,23 +22,23 @@ internal sealed class PageEndpoints
     /// Whether the page uses the API below its own path, instead of <c>/api/circuits</c>, which serves the host's first
     /// page.
     /// </param>
-    /// <param name="views">The circuits to show.</param>
-    public static void Map(IEndpointRouteBuilder routes, string path, bool hasOwnApi, CircuitViews views)
+    /// <returns>The metadata that marks the endpoint of the page itself.</returns>
+    public static PageEndpoints Map(IEndpointRouteBuilder routes, string path, bool hasOwnApi)
     {
         var folder = path.TrimEnd('/');
         var up = string.Concat(Enumerable.Repeat("/..", hasOwnApi ? 0 : folder.Count(letter => letter == '/')));
-        routes.MapGet(path, new PageEndpoints(up, views).WritePageAsync);
+        var page = new PageEndpoints(up);
+        routes.MapGet(path, page.WritePageAsync).WithMetadata(page);
         foreach (var file in PageFiles.All)
             routes.MapGet($"{folder}/{file.Name}", context => WriteFileAsync(context, file));
+        return page;
     }
 
     private Task WritePageAsync(HttpContext context)
     {
-        if (RequestedInstance.Of(context, _views) is not { } view)
-            return RequestedInstance.RefuseAsync(context);
-        var nodes = string.Concat(view.Source.Settings.Origins.Select(node => " " + node));
+        // A list of the nodes in connect-src would give their addresses to a reader without a token.
         context.Response.Headers.ContentSecurityPolicy =
-            $"default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'{nodes}; "
+            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src http: https:; "
             + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
         context.Response.Headers.XFrameOptions = "DENY";
         context.Response.Headers["Referrer-Policy"] = "no-referrer";

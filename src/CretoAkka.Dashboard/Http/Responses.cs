@@ -14,6 +14,8 @@ internal static class Responses
     public static Task WriteTextAsync(HttpContext context, int status, string sentence)
     {
         context.Response.StatusCode = status;
+        if (status == StatusCodes.Status401Unauthorized)
+            context.Response.Headers.WWWAuthenticate = "Bearer";
         context.Response.ContentType = "text/plain; charset=utf-8";
         SetNoStoreHeaders(context);
         return context.Response.WriteAsync(sentence + "\n", context.RequestAborted);

@@ -9,8 +9,9 @@ namespace CretoAkka.Dashboard.Json;
 /// <param name="Nodes">The HTTP addresses of the nodes that the page shows.</param>
 /// <param name="Control">Whether a client with the token may run commands.</param>
 /// <param name="Panel">The additional commands of the application, or null if there are no such commands.</param>
+/// <param name="Token">The token with which the page reads all nodes, or null if this node asks for none.</param>
 internal sealed record HelloJson(
-    string Node, string Instance, double Interval, string[] Nodes, bool Control, PanelJson? Panel);
+    string Node, string Instance, double Interval, string[] Nodes, bool Control, PanelJson? Panel, string? Token);
 
 /// <summary>The additional commands of the application, as JSON.</summary>
 internal sealed record PanelJson(string Title, ActJson[] Acts);

@@ -15,6 +15,7 @@ import { LatencyChart } from "./chart.js";
 import { Control } from "./control.js";
 import { prefetchRunbook } from "./help.js";
 import { renderPanel } from "./panel.js";
+import { keepTokenOfLink } from "./tokens.js";
 
 const TICK = 100;
 const MANY = 400;
@@ -27,6 +28,7 @@ const root = new URL(api, location.href).href.replace(/\/$/, "");
 // The demo lists its nodes as 127.0.0.1, and they answer a page on localhost too.
 const here = (nodes) =>
   (nodes.includes(location.origin) ? location.origin : location.origin.replace("//localhost:", "//127.0.0.1:"));
+keepTokenOfLink();
 const own = new NodeStream(root, query, true, changed);
 const control = new Control(own, render);
 const quorum = new QuorumLine(byId("quorum"));
@@ -52,6 +54,7 @@ function changed(stream, kind, data) {
   nameApart();
   isNews = true;
   // What another node says is drawn at the next tick: it must not have the page draw as often as it likes.
+  if (stream === own && kind === "answer") control.draw();
   if (data === null || stream !== own) return;
   if (kind === "hello") follow(data.nodes);
   // What comes before the first state has happened before this page was opened.
@@ -112,10 +115,11 @@ function renderWords() {
     + (happened ? `, ${plural(happened, "entry", "entries")}` : ""));
   const nodes = own.hello?.nodes ?? [];
   const isUnlisted = !nodes.includes(here(nodes)) && streams.some((s) => s !== own && s.flow === "none");
+  const isRefused = own.flow === "live" && streams.some((s) => s.refusal === 401);
   setText(byId("matrix-origin"), isUnlisted
     ? `Other nodes answer only the pages in creto.dashboard.nodes, and ${location.origin} is not among them. `
       + `Open this page at one of those addresses, such as ${nodes[0]}.`
-    : "");
+    : isRefused ? "Nodes on one page need the same creto.dashboard.token, or must all allow everybody." : "");
   renderNodes();
 }
 

@@ -43,7 +43,7 @@ export class Cards {
     }
     const control = stream.isOwn && this.control.isReady ? this.control : null;
     this.cards.show(circuits, (c) => c.peer, (card, circuit) => card.fill(circuit, stream, runbook, control));
-    setText(this.empty, circuits.length > 0 ? "" : whyEmpty(stream.state));
+    setText(this.empty, circuits.length > 0 ? "" : whyEmpty(stream));
     setHidden(this.empty, circuits.length > 0);
     const isMany = circuits.length > FEW;
     setHidden(this.details, !isMany);
@@ -51,8 +51,8 @@ export class Cards {
   }
 }
 
-function whyEmpty(state) {
-  if (!state) return "Connecting to the node.";
+function whyEmpty({ state, refusal }) {
+  if (!state) return refusal ? "The node refuses this page." : "Connecting to the node.";
   return state.running
     ? "No peers yet. A peer appears here when it is added or first used."
     : `${state.node} is down, so the state of its peers is unknown.`;

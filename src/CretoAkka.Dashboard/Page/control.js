@@ -1,87 +1,81 @@
 // What an operator may do, with the token. Without control there is not a button on the page.
 
 import { byId, el, setHidden, setText } from "./dom.js";
+import { bearer, keep, keepTokenOfLink, tokens } from "./tokens.js";
 
-const TOKEN = "creto-token";
 const SHOWN_FOR = 8000;
 const OFFERED_FOR = 15000;
 // A node refuses a command that it reads later than this, so one that has had no answer cannot run afterwards.
 const DEADLINE = 5000;
 const PATIENCE = 8000;
 const PATIENCE_FOR_PANEL = 60000;
-const SLOW = 1000;
 const NO_ANSWER = "The node did not answer. The command will not run later; the page will show whether it has run.";
 
 export class Control {
   constructor(stream, changed) {
     this.stream = stream;
     this.changed = changed;
-    this.token = sessionStorage.getItem(TOKEN) ?? "";
-    this.isAccepted = false;
-    this.takeTokenOfLink();
-    addEventListener("hashchange", () => this.takeTokenOfLink());
+    this.accepted = null;
+    addEventListener("hashchange", () => keepTokenOfLink() && this.useTokens());
   }
 
   get isReady() {
-    return this.stream.hello?.control === true && this.isAccepted;
+    return this.stream.hello?.control === true && this.accepted === tokens.commands;
   }
 
-  // A link may carry the token behind #, which no browser sends anywhere.
-  takeTokenOfLink() {
-    const given = /^#token=(.+)/.exec(location.hash)?.[1];
-    if (!given) return;
-    history.replaceState(null, "", location.pathname + location.search);
-    this.use(new URLSearchParams(`token=${given.replaceAll("+", "%2B").replaceAll("&", "%26")}`).get("token"));
+  useTokens() {
+    if (this.stream.refusal) this.stream.open();
+    else this.check();
   }
 
-  use(token) {
-    this.token = token;
-    this.isAccepted = false;
-    sessionStorage.setItem(TOKEN, token);
-    this.check();
-  }
-
-  // Asks the node whether it takes the token. Each hello repeats that until it does.
-  async check() {
-    const { token, stream: { hello } } = this;
-    if (!hello) return;
+  forget() {
+    tokens.commands = "";
     this.draw();
-    if (!hello.control || !token || this.isAccepted) return;
+  }
+
+  // Asks the node whether it takes the token for commands. Each hello repeats that until it does.
+  async check() {
+    const token = tokens.commands;
+    this.draw();
+    if (!this.stream.hello?.control || !token || this.isReady) return;
     const reply = await this.post("/api/circuit-access");
-    if (this.token === token && reply.reply === "Done") this.isAccepted = true;
-    if (this.isAccepted) byId("said").classList.remove("shown");
+    if (reply.reply === "Done") this.accepted = token;
+    if (this.isReady) byId("said").classList.remove("shown");
     else say(reply.isLost ? "The node has not checked the token yet." : reply.message);
     this.draw();
   }
 
   draw() {
-    const shown = !this.stream.hello.control ? "off" : this.isAccepted ? "allowed" : "asks";
-    if (shown === this.shown) return;
+    const { hello, refusal } = this.stream;
+    const shown = refusal === 401 ? "locked" : hello && (!hello.control ? "off" : this.isReady ? "allowed" : "asks");
+    if (!shown || shown === this.shown) return;
     this.shown = shown;
     const note = (text) => el("span", { class: "note" }, text);
-    const input = el("input", { type: "password", autocomplete: "off", "aria-label": "Token for commands" });
+    const label = shown === "locked" ? "Token" : "Token for commands";
+    const input = el("input", { type: "password", autocomplete: "off", "aria-label": label });
     const onsubmit = (e) => {
       e.preventDefault();
-      this.use(input.value.trim());
+      keep(input.value.trim());
+      this.useTokens();
     };
+    const form = el("form", { onsubmit }, input, el("button", { type: "submit" }, "Use"));
     byId("access").replaceChildren(...{
+      locked: [note("This page needs a token."), form],
       off: [note("Commands are off: see creto.dashboard.allow-control.")],
-      asks: [note("Commands need a token."), el("form", { onsubmit }, input, el("button", { type: "submit" }, "Use"))],
+      asks: [note("Commands need a token."), form],
       allowed: [note("Commands are allowed."),
-        el("button", { type: "button", class: "quiet-button", onclick: () => this.use("") }, "Forget token")],
+        el("button", { type: "button", class: "quiet-button", onclick: () => this.forget() }, "Forget token")],
     }[shown]);
     this.changed();
   }
 
   async post(path, { body, deadline, patience = PATIENCE } = {}) {
-    const { token, stream } = this;
-    // A browser has six connections to a node, and each tab takes one. Closing this stream lets the request pass.
-    const slow = setTimeout(() => stream.open(), SLOW);
+    const [token, stream] = [tokens.commands, this.stream];
     try {
       const answer = await fetch(`${stream.base}${path}${stream.query}`, {
         method: "POST",
         headers: {
-          Authorization: `Bearer ${token.replace(/[^!-~]/g, "?")}`,
+          ...bearer(token),
           "Content-Type": "application/json",
           ...(deadline && { "Creto-Deadline": deadline }),
         },
@@ -89,14 +83,12 @@ export class Control {
         signal: AbortSignal.timeout(patience),
       });
       const [text, type] = [await answer.text(), answer.headers.get("Content-Type") ?? ""];
-      if (answer.status === 401 && this.token === token) this.use("");
+      if (answer.status === 401 && tokens.commands === token) this.forget();
       if (type.startsWith("application/json")) return JSON.parse(text);
       if (type.startsWith("text/plain")) return { reply: "Failed", message: text.trim() };
       if (answer.status < 500) return { reply: "Failed", message: `The answer was ${answer.status}.` };
     } catch {
       // This is the same as an error of a proxy.
-    } finally {
-      clearTimeout(slow);
     }
     return { reply: "Failed", message: NO_ANSWER, isLost: true };
   }

@@ -90,6 +90,7 @@ function troubledFirst(streams, peers) {
 
 export function flowText(stream, down) {
   if (stream.flow === "none") return "not connected";
+  if (stream.flow === "refused") return "refuses this page";
   if (stream.flow === "wrong") return "not understood";
   if (stream.flow === "stale") return `stale ${time(Math.floor(stream.silence))}`;
   return down ? "down" : "live";

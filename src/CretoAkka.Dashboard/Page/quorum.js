@@ -82,9 +82,20 @@ const notUnderstood = {
   detail: "Reload the page: the node may have another version now.",
 };
 
+const refusals = {
+  401: {
+    verdict: "Token needed",
+    tone: "idle",
+    sentence: "Open the link that this node logged at its start, or enter its creto.dashboard.token above.",
+  },
+  404: { verdict: "Not found", tone: "open", sentence: "This node has no such instance of circuits." },
+  other: { verdict: "Refused", tone: "open", sentence: "This node does not let you read it. Reload the page." },
+};
+
 function read(stream, hasTrouble) {
   const { state, flow } = stream;
   if (flow === "wrong") return notUnderstood;
+  if (flow === "refused") return refusals[stream.refusal] ?? refusals.other;
   if (flow === "stale") {
     const sentence = `${stream.name} has not answered this page for ${time(Math.floor(stream.silence))}.`;
     return { verdict: "No connection", tone: "open", sentence };

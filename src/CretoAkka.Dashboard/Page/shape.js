@@ -3,7 +3,7 @@
 
 const LONGEST_NAME = 256;
 const LONGEST_TEXT = 16384;
-const LONGEST_FRAME = 8 << 20;
+export const LONGEST_FRAME = 8 << 20;
 const MOST_ENTRIES = 256;
 const MOST_OF_OTHERS = 2000;
 const MOST_NODES = 256;
@@ -78,6 +78,7 @@ const shapes = {
     nodes: isList(isText, MOST_NODES),
     control: isSwitch,
     panel: orNone(isPanel),
+    token: orNone(isName),
   }),
   entries: () => isList(isEntry, MOST_ENTRIES),
   state: (most) => isLike({
@@ -94,6 +95,8 @@ const shapes = {
     instances: orNone(isList(isName, MOST_OF_OTHERS)),
   }),
 };
+
+export const isKnown = (kind) => Object.hasOwn(shapes, kind);
 
 // What a frame says; null: no node says so. A node's own page shows however many peers it has.
 export function read(kind, text, isOwn) {

@@ -1,8 +1,10 @@
-// One stream for each node. The browser reconnects after a lost connection, but not after an error or a silence.
+// One stream for each node. It is opened again after its end, an error or a silence.
 
 import { latencies } from "./circuit.js";
-import { read } from "./shape.js";
+import { eventsOf } from "./events.js";
+import { isKnown, LONGEST_FRAME, read } from "./shape.js";
 import { outageOf } from "./outages.js";
+import { bearer, tokens } from "./tokens.js";
 
 const RETRY = 2000;
 const REOPEN_AFTER = 10000;
@@ -25,6 +27,7 @@ export class NodeStream {
     this.heardAt = null;
     this.isWrong = false;
     this.isDoubted = false;
+    this.refusal = null;
     this.open();
   }
 
@@ -43,8 +46,9 @@ export class NodeStream {
   }
 
   // live: its stream flows. stale: it flowed, and does not. none: it never has. wrong: what it says no node says, and
-  // what is shown is what it last said that one does.
+  // what is shown is what it last said that one does. refused: it does not let this page read.
   get flow() {
+    if (this.refusal) return "refused";
     if (this.isWrong) return "wrong";
     if (this.heardAt === null) return "none";
     const asked = Math.min(LONGEST_PATIENCE, 3000 * (this.hello?.interval ?? 1));
@@ -62,16 +66,28 @@ export class NodeStream {
   }
 
   // Opens the stream, in place of the present one.
-  open() {
-    this.source?.close();
+  async open() {
+    this.request?.abort();
     this.reopenIn(REOPEN_AFTER);
-    const source = (this.source = new EventSource(`${this.base}/api/circuits/stream${this.query}`));
-    source.addEventListener("hello", (e) => this.take("hello", e));
-    source.addEventListener("entries", (e) => this.take("entries", e));
-    source.addEventListener("state", (e) => this.take("state", e));
-    source.onerror = () => {
-      if (source.readyState === EventSource.CLOSED) this.reopenIn(RETRY);
-    };
+    const request = (this.request = new AbortController());
+    const token = tokens.reading || (this.isOwn ? tokens.commands : "");
+    const answer = await fetch(`${this.base}/api/circuits/stream${this.query}`,
+      { headers: bearer(token), cache: "no-store", signal: request.signal }).catch(() => null);
+    if (request !== this.request) return;
+    this.refusal = answer?.status >= 400 && answer.status < 500 ? answer.status : null;
+    if (this.isOwn && this.refusal === 401) tokens.reading = "";
+    this.changed(this, "answer", null);
+    if (answer?.ok) await this.listen(answer.body);
+    request.abort();
+    if (request === this.request) this.reopenIn(RETRY);
+  }
+
+  // A browser has six connections to a node. So a tab that nobody sees takes one state, and asks again later.
+  async listen(body) {
+    for await (const [kind, text] of eventsOf(body, this.isOwn ? Infinity : LONGEST_FRAME)) {
+      if (isKnown(kind)) this.take(kind, text);
+      if (kind === "state" && document.hidden) return;
+    }
   }
 
   reopenIn(delay) {
@@ -79,9 +95,9 @@ export class NodeStream {
     this.timer = setTimeout(() => this.open(), delay);
   }
 
-  take(kind, event) {
+  take(kind, text) {
     this.reopenIn(REOPEN_AFTER);
-    let data = read(kind, event.data, this.isOwn);
+    let data = read(kind, text, this.isOwn);
     this.isWrong = data === null;
     if (this.isWrong) {
       this.changed(this, kind, null);
@@ -90,6 +106,7 @@ export class NodeStream {
     if (kind === "hello") {
       // Another process counts from 1 again; entries keep the instance that they belong to.
       this.hello = data;
+      if (this.isOwn) tokens.reading = data.token ?? "";
     } else if (kind === "entries") {
       data = this.add(data);
     } else {

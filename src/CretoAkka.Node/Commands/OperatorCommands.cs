@@ -8,6 +8,8 @@ namespace CretoAkka.Node.Commands;
 /// <summary>Defines the commands that inspect running nodes: <c>watch</c> and <c>peers</c>.</summary>
 internal static class OperatorCommands
 {
+    private const string TokenVariable = "CRETO_DASHBOARD_TOKEN";
+
     public static IEnumerable<Command> All => [Watch(), new PeersCommand().Command];
 
     public static Argument<NodeUrl[]> Urls() => new("url")
@@ -23,17 +25,26 @@ internal static class OperatorCommands
         HelpName = "name",
     };
 
-    /// <summary>Returns the node URLs from the command line, with <c>--instance</c> applied.</summary>
+    public static Option<string?> Token() => new("--token")
+    {
+        Description = $"The node's creto.dashboard.token. [default: that of the link, or the variable {TokenVariable}]",
+        HelpName = "token",
+    };
+
+    /// <summary>Returns the node URLs from the command line, with their instance and their token.</summary>
     public static IReadOnlyList<NodeUrl> Asked(
-        ParseResult parsed, Argument<NodeUrl[]> urls, Option<string?> instance) =>
+        ParseResult parsed, Argument<NodeUrl[]> urls, Option<string?> instance, Option<string?> token,
+        bool isForCommands = false) =>
     [
         .. parsed.GetRequiredValue(urls)
+            .Select(node => node.WithToken(
+                parsed.GetValue(token), Environment.GetEnvironmentVariable(TokenVariable), isForCommands))
             .Select(node => parsed.GetValue(instance) is { } name ? node with { Instance = name } : node),
     ];
 
     private static Command Watch()
     {
-        var (urls, instance) = (Urls(), Instance());
+        var (urls, instance, token) = (Urls(), Instance(), Token());
         var json = new Option<bool>("--json") { Description = "Prints each update from a node as one line of JSON." };
         var plain = new Option<bool>("--plain")
         {
@@ -41,14 +52,14 @@ internal static class OperatorCommands
         };
         var command = new Command("watch", "Follows the circuits of running nodes until Ctrl-C, also over restarts.")
         {
-            urls, json, plain, instance,
+            urls, json, plain, instance, token,
         };
         command.SetAction((parsed, cancellation) =>
         {
             var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
             var terminal = parsed.GetValue(plain) ? null : RunConsole.SystemTerminal;
             return new WatchRun(
-                Asked(parsed, urls, instance),
+                Asked(parsed, urls, instance, token),
                 WatchRun.ViewOf(parsed.GetValue(json), terminal, output, error)).RunAsync(cancellation);
         });
         return command;

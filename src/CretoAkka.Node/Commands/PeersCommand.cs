@@ -9,19 +9,13 @@ namespace CretoAkka.Node.Commands;
 /// <summary>Defines the <c>peers</c> command.</summary>
 internal sealed class PeersCommand
 {
-    private const string TokenVariable = "CRETO_DASHBOARD_TOKEN";
     private const string Force = "--force-";
 
     private readonly Argument<NodeUrl[]> _urls = OperatorCommands.Urls();
     private readonly Option<string?> _instance = OperatorCommands.Instance();
+    private readonly Option<string?> _token = OperatorCommands.Token();
     private readonly Option<bool> _json = new("--json") { Description = "Prints a line of JSON for each node." };
     private readonly Option<bool> _wide = new("--wide") { Description = "Prints the columns that do not fit, too." };
-
-    private readonly Option<string?> _token = new("--token")
-    {
-        Description = $"The node's creto.dashboard.token. [default: that of the link, or the variable {TokenVariable}]",
-        HelpName = "token",
-    };
 
     private readonly Option<TimeSpan?> _length = new("--for")
     {
@@ -67,14 +61,10 @@ internal sealed class PeersCommand
 
     private PeersOptions Options(ParseResult parsed)
     {
-        var nodes = OperatorCommands.Asked(parsed, _urls, _instance);
-        var acts = _acts.SelectMany(act => (parsed.GetValue(act) ?? []).Select(peer => ActOf(parsed, act.Name, peer)));
-        return new PeersOptions(
-            nodes,
-            [.. acts],
-            parsed.GetValue(_token),
-            Environment.GetEnvironmentVariable(TokenVariable),
-            parsed.GetValue(_json));
+        var acts = _acts.SelectMany(act => (parsed.GetValue(act) ?? []).Select(peer => ActOf(parsed, act.Name, peer)))
+            .ToList();
+        var nodes = OperatorCommands.Asked(parsed, _urls, _instance, _token, isForCommands: acts.Count > 0);
+        return new PeersOptions(nodes, acts, parsed.GetValue(_json));
     }
 
     private PeerAct ActOf(ParseResult parsed, string option, string peer) => new(

@@ -167,7 +167,8 @@ internal sealed class NodeServers : IAsyncDisposable
         Cluster cluster, HttpPorts ports, DashboardSettings? page = null, DashboardPanel? panel = null)
     {
         page ??= DashboardSettings.ReadOnly;
-        var servers = cluster.Nodes.Select((node, index) => NodeHttp.StartAsync(node, ports[index], page, panel));
+        var servers = cluster.Nodes.Select(
+            (node, index) => NodeHttp.StartAsync(node, ports[index], page, panel, isPagePublic: true));
         return new NodeServers([.. await Task.WhenAll(servers)]);
     }
 

@@ -6,6 +6,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using CretoAkka.Dashboard.Http;
 
 namespace CretoAkka.Node.Operators;
 
@@ -23,7 +24,7 @@ internal sealed class NodeClient(NodeUrl url, TimeSpan? patience = null) : IDisp
     /// <exception cref="OperatorException">The node does not respond, or returns an error.</exception>
     public async Task<string> ReadAsync(CancellationToken cancellation)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, url.Circuits);
+        using var request = Get(url.Circuits);
         return await InTimeAsync(
             async limit =>
             {
@@ -38,7 +39,7 @@ internal sealed class NodeClient(NodeUrl url, TimeSpan? patience = null) : IDisp
     /// <exception cref="OperationCanceledException">The stream timed out, or the caller cancelled.</exception>
     public async IAsyncEnumerable<string> StreamAsync([EnumeratorCancellation] CancellationToken cancellation)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, url.Stream);
+        using var request = Get(url.Stream);
         request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue("text/event-stream"));
         using var response = await InTimeAsync(limit => SendAsync(request, limit), cancellation);
         using var silence = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
@@ -55,8 +56,9 @@ internal sealed class NodeClient(NodeUrl url, TimeSpan? patience = null) : IDisp
     /// <summary>Forces, resets or releases a peer's circuit.</summary>
     /// <returns>The node's reply, formatted for display.</returns>
     /// <exception cref="OperatorException">The request failed or was rejected.</exception>
-    public async Task<string> ActAsync(PeerAct act, string? token, CancellationToken cancellation)
+    public async Task<string> ActAsync(PeerAct act, CancellationToken cancellation)
     {
+        var token = url.Token;
         using var request = new HttpRequestMessage(HttpMethod.Post, url.Act(act.Peer, act.Name));
         if (token is not null && !AuthenticationHeaderValue.TryParse("Bearer " + token, out _))
             throw new OperatorException("The token has characters that are not allowed.");
@@ -80,6 +82,12 @@ internal sealed class NodeClient(NodeUrl url, TimeSpan? patience = null) : IDisp
             },
             cancellation);
     }
+
+    // A node that is only read must not learn a token that commands other nodes.
+    private HttpRequestMessage Get(Uri endpoint) => new(HttpMethod.Get, endpoint)
+    {
+        Headers = { Authorization = url.Token is { } token ? new("Bearer", Tokens.ForReading(token)) : null },
+    };
 
     // A node that hangs must not run the command after this client has given up. Its own clock decides that.
     private async Task<DateTimeOffset> DeadlineAsync(CancellationToken cancellation) =>

@@ -1,8 +1,10 @@
+using CretoAkka.Dashboard.Http;
+
 namespace CretoAkka.Node.Operators;
 
-/// <summary>A node's HTTP address, with an optional token for operator actions.</summary>
+/// <summary>A node's HTTP address, with an optional token.</summary>
 /// <param name="Root">Its address without a path.</param>
-/// <param name="Token">The token from a link such as the demo prints, or null if the link has none.</param>
+/// <param name="Token">The token from a link such as a node logs, or null if there is none.</param>
 internal sealed record NodeUrl(Uri Root, string? Token)
 {
     private const string Scheme = "http://";
@@ -36,6 +38,16 @@ internal sealed record NodeUrl(Uri Root, string? Token)
                 .Where(part => part.StartsWith(InstanceMark, StringComparison.Ordinal))
                 .Select(part => Uri.UnescapeDataString(part[InstanceMark.Length..])).FirstOrDefault(),
         };
+    }
+
+    /// <summary>Chooses the token: the option, the link's, or else the variable.</summary>
+    /// <param name="option">The value of <c>--token</c>, or null.</param>
+    /// <param name="variable">The value of the environment variable, or null.</param>
+    /// <param name="isForCommands">Whether a link's token that only reads is of no use.</param>
+    public NodeUrl WithToken(string? option, string? variable, bool isForCommands)
+    {
+        var isUseful = Token is not null && !(isForCommands && Tokens.OnlyReads(Token));
+        return this with { Token = option ?? (isUseful ? Token : variable ?? Token) };
     }
 
     /// <summary>Returns the endpoint for an action on a peer.</summary>

@@ -35,9 +35,7 @@ internal sealed class PeersRun(
         var where = options.Nodes.Count > 1 ? $"{node}: " : "";
         try
         {
-            var token = options.Token ?? node.Token ?? options.TokenOtherwise;
-            await output.WriteLineAsync(
-                where + await client.ActAsync(act, token, cancellation), CancellationToken.None);
+            await output.WriteLineAsync(where + await client.ActAsync(act, cancellation), CancellationToken.None);
             return ExitStatus.Done;
         }
         catch (OperatorException e)
@@ -99,11 +97,8 @@ internal sealed class PeersRun(
 /// <summary>The command-line options of <c>peers</c>.</summary>
 /// <param name="Nodes">The addresses of the nodes.</param>
 /// <param name="Acts">The actions to run on each node. If empty, the circuits are listed.</param>
-/// <param name="Token">The bearer token for all nodes. If null, the token in each node's link is used.</param>
-/// <param name="TokenOtherwise">The fallback token, if any, for links without a token.</param>
 /// <param name="Json">Whether to print one line of JSON per node instead of a table.</param>
-internal sealed record PeersOptions(
-    IReadOnlyList<NodeUrl> Nodes, IReadOnlyList<PeerAct> Acts, string? Token, string? TokenOtherwise, bool Json);
+internal sealed record PeersOptions(IReadOnlyList<NodeUrl> Nodes, IReadOnlyList<PeerAct> Acts, bool Json);
 
 /// <summary>An operator action on a peer's circuit.</summary>
 /// <param name="Peer">The peer's name.</param>

@@ -547,8 +547,9 @@ public sealed record DashboardSettings
     public required bool AllowControl { get; init; }
 
     /// <summary>
-    /// The bearer token that a control request must carry: 16 to 256 visible ASCII characters. It may be empty if
-    /// <see cref="AllowControl"/> is false. Reports and <c>ToString</c> never show the token. Key <c>token</c>.
+    /// The bearer token that a control request must carry, and that also reads the dashboard: 16 to 256 visible ASCII
+    /// characters. It may be empty if <see cref="AllowControl"/> is false. Logs, reports and <c>ToString</c> never show
+    /// the token. Key <c>token</c>.
     /// </summary>
     public required string Token { get; init; }
 

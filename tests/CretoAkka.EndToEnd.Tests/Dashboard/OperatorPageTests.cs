@@ -1,4 +1,5 @@
 using CretoAkka.Core.Circuits;
+using CretoAkka.Dashboard;
 using CretoAkka.TestSupport.Dashboard;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
@@ -41,22 +42,45 @@ public sealed class OperatorPageTests(Chromium chromium)
     }
 
     [ChromiumFact]
-    public async Task A_command_passes_although_six_tabs_use_all_connections()
+    public async Task A_ninth_tab_works_and_the_hidden_tabs_still_follow_the_node()
     {
         await using var host = await DashboardHost.WithControlAsync();
         host.Circuits.AddPeer("node-2");
-        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
-        await page.SaysAsync("node-2", "Closed");
-        for (var tab = 0; tab < 5; tab++)
+        await using var first = await chromium.OpenAsync(new Uri(host.Url, WithToken));
+        var front = first;
+        for (var tab = 2; tab <= 9; tab++)
         {
-            var other = await CircuitPage.OpenAsync(page.Page.Context, new Uri(host.Url, "/circuits"));
-            await other.SaysAsync("node-2", "Closed");
+            await front.SaysAsync("node-2", "Closed");
+            // A headless browser shows all of its tabs.
+            await front.Page.EvaluateAsync("() => { Object.defineProperty(document, 'hidden', { value: true }); }");
+            front = await CircuitPage.OpenAsync(first.Page.Context, new Uri(host.Url, WithToken));
         }
 
-        await page.Page.GotoAsync(new Uri(host.Url, WithToken).ToString());
-        await page.PressAsync("node-2", "Force open");
+        await front.PressAsync("node-2", "Force open");
 
-        await page.SaysAsync("node-2", "Forced open");
+        await front.SaysAsync("node-2", "Forced open");
+        await Expect(first.Page).ToHaveTitleAsync("1 open · node-1", new() { Timeout = 30_000 });
+    }
+
+    [ChromiumFact]
+    public async Task A_page_without_a_token_shows_nothing_and_a_wrong_token_for_commands_does_not_end_the_reading()
+    {
+        await using var host = await DashboardHost.WithControlAsync(map: app => app.MapCircuitDashboard());
+        host.Circuits.AddPeer("node-2");
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+        await Expect(page.Page.Locator(".verdict")).ToContainTextAsync("Token needed", Patient);
+        Assert.DoesNotContain("node-", await page.Page.ContentAsync(), StringComparison.Ordinal);
+
+        await page.Page.Locator("#access input").FillAsync(DashboardHost.Token);
+        await page.Page.Keyboard.PressAsync("Enter");
+        await page.Page.GetByText("Forget token").ClickAsync();
+        await page.Page.Locator("#access input").FillAsync("wrong");
+        await page.Page.Keyboard.PressAsync("Enter");
+        await Expect(page.Said).ToContainTextAsync("is missing or wrong", Patient);
+        await page.Page.ReloadAsync();
+
+        await page.SaysAsync("node-2", "Closed");
+        await Expect(page.Page.Locator("#cards button")).ToHaveCountAsync(0);
     }
 
     [ChromiumFact]

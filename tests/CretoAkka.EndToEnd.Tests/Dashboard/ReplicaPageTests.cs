@@ -39,7 +39,7 @@ public sealed class ReplicaPageTests(Chromium chromium) : IAsyncLifetime, IDispo
         using TcpProxy first = new(_port), last = new(_port + 3);
         await StartSamplesAsync(
             ("localhost", first.Port), ("127.0.0.1", _port + 1), ("127.0.0.1", _port + 2), ("localhost", last.Port));
-        await using var page = await chromium.OpenAsync(new Uri($"http://127.0.0.1:{HttpPort + 1}/circuits"));
+        await using var page = await chromium.OpenAsync(await LinkOfAsync(_processes[1]));
         await Expect(page.Page.Locator(".matrix td.tone-closed")).ToHaveCountAsync(12, new() { Timeout = 120_000 });
 
         (first.Blocked, last.Blocked) = ("localhost", "localhost");
@@ -48,6 +48,7 @@ public sealed class ReplicaPageTests(Chromium chromium) : IAsyncLifetime, IDispo
         await Expect(page.Page.Locator("#troubles")).ToContainTextAsync("node-4 → node-1", Patient);
         await Expect(page.Page.Locator("#troubles .peer")).ToHaveCountAsync(0);
         await page.PictureAsync("cut-link");
+        Assert.DoesNotContain(page.Requests, url => url.Contains("token=", StringComparison.Ordinal));
 
         (first.Blocked, last.Blocked) = (null, null);
         first.CloseOpenConnections();
@@ -76,9 +77,9 @@ public sealed class ReplicaPageTests(Chromium chromium) : IAsyncLifetime, IDispo
     }
 
     [ChromiumFact(Also = "nginx")]
-    public async Task Behind_nginx_with_the_settings_of_the_manual_the_stream_flows_and_commands_run()
+    public async Task Behind_nginx_a_stranger_reads_nothing_and_with_a_token_the_stream_flows_and_commands_run()
     {
-        await StartReplicaAsync("replica.http.public-page = on");
+        var link = await LinkOfAsync(await StartReplicaAsync("replica.http.public-page = off"));
         var location = Pages.FencesIn("text")
             .Single(fence => fence.Text.Contains("proxy_pass", StringComparison.Ordinal)).Text;
         location = location.Replace(":5000", $":{HttpPort}", StringComparison.Ordinal);
@@ -88,11 +89,18 @@ public sealed class ReplicaPageTests(Chromium chromium) : IAsyncLifetime, IDispo
             daemon off; master_process off; pid {{_folder["nginx.pid"]}}; error_log stderr notice; events {}
             http {
               access_log off; {{string.Concat(temporary)}}
-              server { listen 127.0.0.1:{{_port + 8}}; {{location}} }
+              server {
+                listen 127.0.0.1:{{_port + 8}}; {{location}}
+                location / { proxy_pass http://127.0.0.1:{{HttpPort}}; }
+              }
             }
             """);
         _processes.Add(new("nginx", ["-e", "stderr", "-c", _folder["nginx.conf"]]));
         await _processes[^1].ThatAsync(() => File.Exists(_folder["nginx.pid"]), "listens");
+        await using var stranger = await chromium.OpenAsync(new Uri($"http://127.0.0.1:{_port + 8}/circuits"));
+        await Expect(stranger.Page.Locator(".verdict")).ToContainTextAsync("Token needed", Patient);
+        await stranger.Page.GotoAsync($"http://127.0.0.1:{_port + 8}/circuits{link.Fragment}");
+        await Expect(stranger.Card("node-2")).ToContainTextAsync("node-2", Patient);
         var url = $"http://127.0.0.1:{_port + 8}/creto/circuits#token={DashboardHost.Token}";
         await using var page = await chromium.OpenAsync(new Uri(url));
 
@@ -101,6 +109,12 @@ public sealed class ReplicaPageTests(Chromium chromium) : IAsyncLifetime, IDispo
         await page.PressAsync("node-2", "Reset");
 
         await Expect(page.Page.Locator("#acts")).ToContainTextAsync("resetdone", Patient);
+    }
+
+    private static async Task<Uri> LinkOfAsync(ChildProcess node)
+    {
+        await node.SaysAsync("#token=");
+        return new(node.Output.Single(line => line.Contains("#token=", StringComparison.Ordinal)).Split(' ')[^1]);
     }
 
     private async Task StartSamplesAsync(params (string Host, int Port)[] addresses)
@@ -113,6 +127,7 @@ public sealed class ReplicaPageTests(Chromium chromium) : IAsyncLifetime, IDispo
             await File.WriteAllTextAsync(_folder[$"sample-{i}.conf"], $$"""
                 creto { node = node-{{i + 1}}, circuit-breaker.peers { {{string.Join(", ", peers)}} } }
                 creto.dashboard.nodes = [{{string.Join(", ", pages)}}]
+                creto.dashboard.token = {{DashboardHost.Token}}
                 http.url = {{pages[i]}}
                 akka.actor.provider = remote
                 akka.remote.dot-netty.tcp {

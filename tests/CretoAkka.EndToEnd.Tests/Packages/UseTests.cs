@@ -36,6 +36,14 @@ public sealed class UseTests(PackageFeed feed)
             StringComparison.Ordinal);
         Assert.Contains("<html", await http.GetStringAsync("/circuits"), StringComparison.Ordinal);
         Assert.Equal(await http.GetStringAsync("/circuits"), await http.GetStringAsync("/"));
+        await one.SaysAsync("/circuits#token=");
+        var token = one.Output.Single(line => line.Contains("#token=", StringComparison.Ordinal)).Split('=')[^1];
+        http.DefaultRequestHeaders.Authorization = new("Bearer", token);
+        var other = new Uri($"http://127.0.0.1:{Port(ports, "5102")}/api/circuits");
+        Assert.Contains("node-1", await http.GetStringAsync(other), StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            "replace-this-token", await File.ReadAllTextAsync(Path.Combine(folder, "nodes.conf")),
+            StringComparison.Ordinal);
 
         await two.KillAsync();
         await AssertNoStartAsync(folder, $"akka.remote.dot-netty.tcp.port = {Port(ports, "2551")}", "Cannot listen on");

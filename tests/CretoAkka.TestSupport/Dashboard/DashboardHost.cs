@@ -34,25 +34,28 @@ internal sealed class DashboardHost : IAsyncDisposable
     /// <param name="hocon">The settings of the actor system.</param>
     /// <param name="configure">Changes the options of the page.</param>
     /// <param name="port">The port on 127.0.0.1, or 0 for any free port.</param>
-    /// <param name="map">Maps the endpoints. If it is null, one page is mapped at <c>/circuits</c>.</param>
+    /// <param name="map">Maps the endpoints. If it is null, everybody can read one page at <c>/circuits</c>.</param>
     /// <param name="system">The actor system to show. Null creates one.</param>
     /// <param name="time">The clock of the page. Null is the real one.</param>
+    /// <param name="services">Adds services to the host.</param>
     public static async Task<DashboardHost> StartAsync(
         string hocon = "",
         Action<CircuitDashboardOptions>? configure = null,
         int port = 0,
         Action<WebApplication>? map = null,
         ActorSystem? system = null,
-        TimeProvider? time = null)
+        TimeProvider? time = null,
+        Action<IServiceCollection>? services = null)
     {
         var config = ConfigurationFactory.ParseString("akka.loglevel = OFF\nakka.stdout-loglevel = OFF\n" + hocon);
         system ??= ActorSystem.Create("node-1", config);
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().UseUrls($"http://127.0.0.1:{port}");
         builder.Services.AddRoutingCore().AddSingleton(system).AddSingleton(time ?? TimeProvider.System);
+        services?.Invoke(builder.Services);
         var app = builder.Build();
         if (map is null)
-            app.MapCircuitDashboard("/circuits", configure);
+            app.MapCircuitDashboard("/circuits", configure).AllowAnonymous();
         else
             map(app);
         await app.StartAsync();

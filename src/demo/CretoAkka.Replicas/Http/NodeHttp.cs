@@ -43,9 +43,9 @@ internal sealed class NodeHttp : IAsyncDisposable
     /// The dashboard's access settings, or null to follow the circuits' settings, including later changes.
     /// </param>
     /// <param name="panel">Additional dashboard controls, or null for none.</param>
-    /// <param name="isPagePublic">Whether other machines may read the dashboard.</param>
+    /// <param name="isPagePublic">Whether the dashboard can be read without a token.</param>
     public static async Task<NodeHttp> StartAsync(
-        ReplicaNode node, Socket socket, DashboardSettings? page, DashboardPanel? panel, bool isPagePublic = false)
+        ReplicaNode node, Socket socket, DashboardSettings? page, DashboardPanel? panel, bool isPagePublic)
     {
         var endpoint = (IPEndPoint)socket.LocalEndPoint!;
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -68,7 +68,6 @@ internal sealed class NodeHttp : IAsyncDisposable
             options.Node = node.Name;
             options.Settings = page;
             options.Panel = panel;
-            options.HowToOpen = "For creto replica, set replica.http.public-page = on.";
         });
         if (isPagePublic)
             dashboard.AllowAnonymous();

@@ -54,6 +54,7 @@ internal sealed class ClusterFiles(int replicas, int firstPort, int firstHttpPor
               keys = "{{keys}}"
               data = "{{data}}"
               http.port = {{firstHttpPort + index}}
+              http.public-page = on # Remove this line before other machines can reach the port.
               members {
             {{string.Join('\n', members)}}
               }

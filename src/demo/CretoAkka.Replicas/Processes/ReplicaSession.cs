@@ -4,6 +4,7 @@ using System.Text.Json;
 using Akka.Actor;
 using CretoAkka.Clustering;
 using CretoAkka.Configuration;
+using CretoAkka.Dashboard.Http;
 using CretoAkka.Core.Queues;
 using CretoAkka.Pbft.Groups;
 using CretoAkka.Replicas.Actors;
@@ -66,7 +67,8 @@ internal sealed class ReplicaSession : IAsyncDisposable
     [
         $"{url}  ({_settings.Name}; the others: {string.Join(
             ' ', _settings.Members.Where(m => m.Key != _settings.Name).Select(m => $"{m.Key} at {m.Value}"))})",
-        $"page:     {url}{NodeHttp.CircuitsPath}",
+        $"page:     {url}{NodeHttp.CircuitsPath}"
+            + (_settings.IsPagePublic ? "" : $"#token={Tokens.ForReading(_system.Circuits!.Settings.Dashboard)}"),
         $"data:     {FileOf(_settings)}",
         "ends:     with Ctrl-C or SIGTERM",
     ];

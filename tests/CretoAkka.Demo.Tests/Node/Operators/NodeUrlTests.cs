@@ -4,6 +4,8 @@ namespace CretoAkka.Node.Tests.Operators;
 
 public sealed class NodeUrlTests
 {
+    private const string Reading = "read-0123456789abcdef0123456789abcdef";
+
     [Theory]
     [InlineData("http://127.0.0.1:5080", "http://127.0.0.1:5080", null)]
     [InlineData("127.0.0.1:5080", "http://127.0.0.1:5080", null)]
@@ -34,4 +36,15 @@ public sealed class NodeUrlTests
     [InlineData("http://me:secret@node-1")]
     [InlineData("a b")]
     public void An_invalid_node_url_is_refused(string text) => Assert.Null(NodeUrl.TryParse(text));
+
+    [Theory]
+    [InlineData("option", "link", "variable", false, "option")]
+    [InlineData(null, "link", "variable", true, "link")]
+    [InlineData(null, null, "variable", false, "variable")]
+    [InlineData(null, Reading, "variable", false, Reading)]
+    [InlineData(null, Reading, "variable", true, "variable")]
+    [InlineData(null, Reading, null, true, Reading)]
+    public void The_option_wins_over_the_link_and_the_link_over_the_variable_unless_it_cannot_command(
+        string? option, string? link, string? variable, bool isForCommands, string chosen) =>
+        Assert.Equal(chosen, new NodeUrl(new("http://a"), link).WithToken(option, variable, isForCommands).Token);
 }

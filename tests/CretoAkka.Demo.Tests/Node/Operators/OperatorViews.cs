@@ -26,7 +26,7 @@ internal sealed class OperatorViews(WebApplication app, CollectorRegistry regist
         builder.Services.AddRoutingCore().AddSingleton(node.System).AddSingleton(node.Time)
             .AddHealthChecks().AddCircuitBreakers();
         var app = builder.Build();
-        app.MapCircuitDashboard();
+        app.MapCircuitDashboard().AllowAnonymous();
         await app.StartAsync();
         return new OperatorViews(app, registry);
     }
@@ -53,7 +53,7 @@ internal sealed class OperatorViews(WebApplication app, CollectorRegistry regist
     private async Task<string> RunToolAsync(bool json)
     {
         await using var output = new StringWriter();
-        await new PeersRun(new([NodeUrl.TryParse(app.Urls.Single())!], [], null, null, json), output, output)
+        await new PeersRun(new([NodeUrl.TryParse(app.Urls.Single())!], [], json), output, output)
             .RunAsync(default);
         return output.ToString();
     }

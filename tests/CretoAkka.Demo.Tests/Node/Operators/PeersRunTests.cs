@@ -8,6 +8,7 @@ using CretoAkka.Node.Simulations;
 using CretoAkka.Quorums;
 using CretoAkka.Replicas.Processes;
 using CretoAkka.TestSupport.Dashboard;
+using Microsoft.AspNetCore.Builder;
 
 namespace CretoAkka.Node.Tests.Operators;
 
@@ -54,7 +55,8 @@ public sealed class PeersRunTests
     [InlineData("/ops/peers")]
     public async Task The_link_to_the_runbook_works_wherever_the_page_is_mapped(string path)
     {
-        await using var host = await DashboardHost.StartAsync(map: app => app.MapCircuitDashboard(path));
+        await using var host =
+            await DashboardHost.StartAsync(map: app => app.MapCircuitDashboard(path).AllowAnonymous());
         for (var i = 0; i < CircuitPolicy.Default.FailureThreshold; i++)
             host.Circuits.RecordFailure("node-2");
 
@@ -73,7 +75,7 @@ public sealed class PeersRunTests
             host.Circuits.AddPeer($"node-{i}");
         for (var i = 0; i < CircuitPolicy.Default.FailureThreshold; i++)
             host.Circuits.RecordFailure("node-27", cause: FailureCause.Unacknowledged);
-        var options = new PeersOptions([NodeUrl.TryParse(host.Url.ToString())!], [], null, null, Json: false);
+        var options = new PeersOptions([NodeUrl.TryParse(host.Url.ToString())!], [], Json: false);
 
         Assert.Equal(0, await new PeersRun(options, _output, _error, 80, 24).RunAsync(CancellationToken.None));
 
@@ -242,6 +244,31 @@ public sealed class PeersRunTests
         Assert.Equal(0, await RunAsync($"{host.Url}circuits#token={DashboardHost.Token}", "--force-open", "node-2"));
 
         Assert.Equal(CircuitMode.ForcedOpen, host.Circuits.GetStats("node-2").Mode);
+    }
+
+    [Fact]
+    public async Task A_page_with_a_token_is_listed_without_sending_it_the_token_for_commands()
+    {
+        var sent = "";
+        await using var host = await DashboardHost.WithControlAsync(map: app =>
+        {
+            app.Use((context, next) =>
+            {
+                sent = $"{context.Request.Headers.Authorization}".Split(' ')[^1];
+                return next(context);
+            });
+            app.MapCircuitDashboard();
+        });
+        host.Circuits.AddPeer("node-2");
+
+        Assert.Equal(1, await RunAsync(host));
+        Assert.Equal(0, await RunAsync(host, "--token", DashboardHost.Token));
+        Assert.NotEqual(DashboardHost.Token, sent);
+        var link = $"{host.Url}circuits#token={sent}";
+        Assert.Equal(0, await RunAsync(link));
+        Assert.Equal(1, await RunAsync(link, "--force-open", "node-2"));
+        Assert.Equal(0, await RunAsync(link, "--force-open", "node-2", "--token", DashboardHost.Token));
+        Assert.Contains("Use the link that the node logged", Lines(_error)[0], StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,100 +1,143 @@
+using System.Collections.Concurrent;
 using System.Net;
 using CretoAkka.TestSupport.Dashboard;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace CretoAkka.Dashboard.Tests.Http;
 
-/// <summary>Who may read a page. A middleware gives a request the address in its header <c>From</c>.</summary>
+/// <summary>Who may read a page.</summary>
 public sealed class AccessTests
 {
-    private const string Far = "2001:db8::7"; // For documentation only. Nothing connects to it.
+    private const string Other = "http://node-2.example";
+    private const string Nodes = "creto.dashboard.nodes = [\"http://NODE-2.example:80\"]\n";
+    private const string Control = $"creto.dashboard {{ allow-control = on, token = {DashboardHost.Token} }}\n";
+
+    private readonly ConcurrentQueue<string> _log = [];
+
+    private Uri Link => new(_log.Single().Split(' ')[^1]);
+
+    private string LoggedToken => Link.Fragment["#token=".Length..];
 
     [Theory]
-    [InlineData("From", Far)]
-    [InlineData("From", "0.0.0.0")] // An IPv4 address that is no loopback address.
-    [InlineData("Host", "other.example")]
-    [InlineData("X-Forwarded-For", "127.0.0.1")]
-    [InlineData("X-Original-For", "127.0.0.1")]
-    [InlineData("X-Real-IP", Far)]
-    [InlineData("Forwarded", $"for={Far}")]
-    public async Task Another_machine_another_site_and_a_proxy_are_told_what_to_add(string header, string value)
+    [InlineData("")]
+    [InlineData(Nodes)]
+    [InlineData(Control)]
+    public async Task Only_the_token_of_the_logged_link_reads_the_state_and_the_stream(string hocon)
     {
-        await using var host = await StartAsync();
+        await using var host = await StartAsync(hocon);
 
-        foreach (var path in (string[])["/circuits", "/api/circuits", "/api/circuits/stream"])
+        Assert.Equal(new Uri(host.Url, "/admin/circuits"), Link);
+        foreach (var path in (string[])["/admin/api/circuits", "/admin/api/circuits/stream"])
         {
-            using var answer = await GetAsync(host, path, header, value);
-            Assert.Equal(HttpStatusCode.Forbidden, answer.StatusCode);
-            Assert.Contains(
-                "RequireAuthorization or AllowAnonymous",
-                await answer.Content.ReadAsStringAsync(),
-                StringComparison.Ordinal);
+            Assert.Equal(HttpStatusCode.OK, await StatusAsync(host, path, LoggedToken));
+            Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(host, $"{path}?instance=x", LoggedToken));
+            Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(host, $"{path}?instance=x", token: null));
+            foreach (var wrong in (string?[])[null, "", LoggedToken[..^1], $"read-{new string('0', 32)}"])
+                Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(host, path, wrong));
         }
     }
 
     [Fact]
-    public async Task A_proxy_that_adds_no_header_is_known_by_its_protocol()
+    public async Task The_configured_token_reads_too_but_is_never_logged_and_the_logged_one_runs_no_command()
     {
-        await using var host = await StartAsync();
-        using var request = new HttpRequestMessage(HttpMethod.Get, "/api/circuits") { Version = HttpVersion.Version10 };
+        await using var host = await StartAsync(Control);
+        host.Circuits.AddPeer("node-2");
 
-        Assert.Equal(HttpStatusCode.Forbidden, (await host.Http.SendAsync(request)).StatusCode);
+        using var command = await host.ActAsync("node-2", "force-open", LoggedToken, api: "/admin/api/circuits");
+
+        Assert.Equal(HttpStatusCode.Unauthorized, command.StatusCode);
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(host, "/admin/api/circuits", DashboardHost.Token));
+        Assert.DoesNotContain(DashboardHost.Token, _log.Single(), StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("Host", "LocalHost:80")]
-    [InlineData("Host", "[::1]:80")]
-    [InlineData("From", "::ffff:127.0.0.1")]
-    public async Task This_machine_reads_the_page(string header, string value)
+    [InlineData(Control, HttpStatusCode.OK)]
+    [InlineData("creto.dashboard.token = another-token-than-that", HttpStatusCode.Unauthorized)]
+    [InlineData("", HttpStatusCode.Unauthorized)]
+    public async Task A_link_reads_the_other_nodes_that_have_the_same_token(string hocon, HttpStatusCode status)
     {
-        await using var host = await StartAsync();
+        await using var first = await StartAsync(Control);
+        var token = LoggedToken;
+        await using var second = await StartAsync(hocon);
 
-        Assert.Equal(HttpStatusCode.OK, (await GetAsync(host, "/api/circuits", header, value)).StatusCode);
+        Assert.Equal(status, await StatusAsync(second, "/admin/api/circuits", token));
     }
 
     [Theory]
-    [InlineData("http://localhost:5081", false, HttpStatusCode.Forbidden)]
-    [InlineData("http://127.0.0.1:5081", false, HttpStatusCode.Forbidden)]
-    [InlineData("http://node-2.example:5080", false, HttpStatusCode.OK)]
-    [InlineData("http://127.0.0.1:5081", true, HttpStatusCode.OK)]
-    public async Task Another_machine_reads_a_page_that_is_anonymous_or_lists_other_machines(
-        string node, bool isAnonymous, HttpStatusCode expected)
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_page_whose_readers_the_application_chooses_has_no_token(bool isAnonymous)
     {
-        await using var host = await StartAsync($"creto.dashboard.nodes = [\"{node}\"]", isAnonymous);
+        await using var host = await StartAsync(Control, group => _ = isAnonymous
+            ? group.AllowAnonymous()
+            : group.RequireAuthorization());
 
-        Assert.Equal(expected, (await GetAsync(host, "/api/circuits", "From", Far)).StatusCode);
+        using var stream = await EventReader.OpenAsync(host.Http, new Uri(host.Url, "/admin/api/circuits/stream"), null);
+
+        Assert.Null((await stream.NextAsync("hello")).GetProperty("token").GetString());
+        Assert.Empty(_log);
     }
 
-    [Fact]
-    public async Task A_page_with_authorization_leaves_the_decision_to_the_application()
+    [Theory]
+    [InlineData(Other, true)]
+    [InlineData("http://other.example", false)]
+    public async Task Only_the_page_of_a_listed_node_may_send_a_token_and_read_a_refusal(string origin, bool isListed)
     {
-        await using var host = await StartAsync(needsAuthorization: true);
+        await using var host = await StartAsync(Nodes);
+        host.Http.DefaultRequestHeaders.Add("Origin", origin);
 
-        Assert.Equal(HttpStatusCode.OK, (await GetAsync(host, "/api/circuits", "From", Far)).StatusCode);
+        using var question = new HttpRequestMessage(HttpMethod.Options, "/admin/api/circuits/stream");
+        using var leave = await host.Http.SendAsync(question);
+        using var refusal = await host.Http.GetAsync(question.RequestUri);
+
+        Assert.Equal(["Authorization"], leave.Headers.GetValues("Access-Control-Allow-Headers"));
+        Assert.Equal("Bearer", $"{refusal.Headers.WwwAuthenticate}");
+        Assert.All([leave, refusal], one => Assert.Equal(isListed, one.Headers.Contains("Access-Control-Allow-Origin")));
     }
 
-    private static Task<DashboardHost> StartAsync(
-        string hocon = "", bool isAnonymous = false, bool needsAuthorization = false) =>
-        DashboardHost.StartAsync(hocon, map: app =>
-        {
-            app.Use((context, next) =>
+    private Task<DashboardHost> StartAsync(string hocon, Action<IEndpointConventionBuilder>? convention = null) =>
+        DashboardHost.StartAsync(
+            hocon,
+            services: services => services.AddSingleton<ILoggerProvider>(new PageLog(_log)),
+            map: app =>
             {
-                if (context.Request.Headers.From is [{ } from])
-                    context.Connection.RemoteIpAddress = IPAddress.Parse(from);
-                context.Items["__AuthorizationMiddlewareWithEndpointInvoked"] = true; // It has let the request in.
-                return next(context);
+                app.Use((context, next) =>
+                {
+                    context.Items["__AuthorizationMiddlewareWithEndpointInvoked"] = true; // It has let the request in.
+                    return next(context);
+                });
+                var group = app.MapGroup("/admin");
+                group.MapCircuitDashboard();
+                convention?.Invoke(group);
             });
-            var page = app.MapCircuitDashboard();
-            if (isAnonymous)
-                page.AllowAnonymous();
-            if (needsAuthorization)
-                page.RequireAuthorization();
-        });
 
-    private static async Task<HttpResponseMessage> GetAsync(DashboardHost host, string path, string name, string value)
+    private static async Task<HttpStatusCode> StatusAsync(DashboardHost host, string path, string? token)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, path);
-        request.Headers.TryAddWithoutValidation(name, value);
-        return await host.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+        if (token is not null)
+            request.Headers.TryAddWithoutValidation("Authorization", $"Bearer {token}");
+        using var answer = await host.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+        return answer.StatusCode;
+    }
+
+    private sealed class PageLog(ConcurrentQueue<string> lines) : ILoggerProvider, ILogger
+    {
+        public ILogger CreateLogger(string categoryName) => categoryName == "CretoAkka.Dashboard"
+            ? this
+            : Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance;
+
+        public IDisposable? BeginScope<TState>(TState state) where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception,
+            Func<TState, Exception?, string> formatter) => lines.Enqueue(formatter(state, exception));
+
+        public void Dispose()
+        {
+        }
     }
 }

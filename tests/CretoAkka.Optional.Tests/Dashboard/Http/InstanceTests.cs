@@ -80,7 +80,7 @@ public sealed class InstanceTests
     public async Task An_unknown_instance_gets_an_error_and_is_not_created()
     {
         await using var host = await DashboardHost.WithControlAsync(Section);
-        foreach (var path in new[] { "/circuits", "/api/circuits", "/api/circuits/stream" })
+        foreach (var path in new[] { "/api/circuits", "/api/circuits/stream" })
         {
             using var answer = await host.Http.GetAsync(new Uri(host.Url, path + Bulk));
             Assert.Equal(HttpStatusCode.NotFound, answer.StatusCode);

@@ -20,8 +20,8 @@ public sealed class MappingTests
     [InlineData("/", "/admin/")]
     public async Task A_page_in_a_group_loads_its_files_and_uses_the_api_of_its_group(string pattern, string path)
     {
-        await using var host =
-            await DashboardHost.StartAsync(map: app => app.MapGroup("/admin").MapCircuitDashboard(pattern));
+        await using var host = await DashboardHost.StartAsync(
+            map: app => app.MapGroup("/admin").AllowAnonymous().MapCircuitDashboard(pattern));
         host.Circuits.AddPeer("node-2");
 
         Assert.Equal(["node-2"], await LinkedPage.PeersAsync(host.Http, new Uri(host.Url, path)));
@@ -41,7 +41,7 @@ public sealed class MappingTests
             else
                 app.Use(RemovePrefix);
             app.UseRouting();
-            app.MapCircuitDashboard();
+            app.MapCircuitDashboard().AllowAnonymous();
         });
         host.Circuits.AddPeer("node-2");
 
@@ -60,8 +60,8 @@ public sealed class MappingTests
     {
         await using var host = await DashboardHost.WithControlAsync(Section, map: app =>
         {
-            app.MapCircuitDashboard();
-            app.MapCircuitDashboard("/bulk", options => options.Circuits = () => Bulk(app.Services));
+            app.MapCircuitDashboard().AllowAnonymous();
+            app.MapCircuitDashboard("/bulk", options => options.Circuits = () => Bulk(app.Services)).AllowAnonymous();
         });
         host.Circuits.AddPeer("node-2");
         PeerCircuits.Get(host.System, "bulk").AddPeer("node-3");
@@ -79,10 +79,10 @@ public sealed class MappingTests
     {
         await using var host = await DashboardHost.StartAsync(map: app =>
         {
-            app.MapCircuitDashboard();
+            app.MapCircuitDashboard().AllowAnonymous();
             AssertRefused(() => app.MapCircuitDashboard("Circuits/"), "already mapped to '/Circuits'");
             AssertRefused(() => app.MapCircuitDashboard("/"), "must be mapped before all others");
-            app.MapGroup("/bulk").MapCircuitDashboard("/");
+            app.MapGroup("/bulk").MapCircuitDashboard("/").AllowAnonymous();
         });
         host.Circuits.AddPeer("node-2");
 

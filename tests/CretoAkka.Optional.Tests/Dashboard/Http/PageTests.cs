@@ -7,7 +7,7 @@ namespace CretoAkka.Dashboard.Tests.Http;
 public sealed class PageTests
 {
     [Fact]
-    public async Task The_page_may_load_from_its_own_node_and_listen_to_those_that_are_named()
+    public async Task The_page_may_load_only_from_its_own_node_and_its_policy_names_no_other()
     {
         await using var host = await DashboardHost.StartAsync("creto.dashboard.nodes = [\"http://127.0.0.1:5081\"]");
 
@@ -15,7 +15,7 @@ public sealed class PageTests
 
         var policy = Assert.Single(answer.Headers.GetValues("Content-Security-Policy"));
         Assert.StartsWith("default-src 'none'; script-src 'self'; style-src 'self';", policy, StringComparison.Ordinal);
-        Assert.Contains("connect-src 'self' http://127.0.0.1:5081;", policy, StringComparison.Ordinal);
+        Assert.DoesNotContain("5081", policy, StringComparison.Ordinal);
         Assert.DoesNotContain("unsafe", policy, StringComparison.Ordinal);
         Assert.Equal("nosniff", Assert.Single(answer.Headers.GetValues("X-Content-Type-Options")));
         Assert.Equal("text/html", answer.Content.Headers.ContentType!.MediaType);
