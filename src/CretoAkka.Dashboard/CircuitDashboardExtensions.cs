@@ -4,6 +4,7 @@ using CretoAkka.Dashboard.Http;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 
 namespace CretoAkka.Dashboard;
@@ -40,7 +41,8 @@ public static class CircuitDashboardExtensions
     /// In the JSON, a peer's <c>trouble</c> is null if nothing is wrong, and otherwise has <c>since</c>, <c>cause</c>,
     /// <c>why</c>, <c>failedProbes</c> and <c>runbook</c>. <c>lately</c> covers the last minute. <c>silentFor</c> has
     /// the seconds since the last answer of a peer that has stopped answering. <c>undelivered</c> is the sum of
-    /// <c>queued</c> and <c>outstanding</c>, and <c>via</c> names the carrier of a detour.
+    /// <c>queued</c> and <c>outstanding</c>, and <c>via</c> names the carrier of a detour. The node's
+    /// <c>notReady</c> names a failing health check of the host that has the tag <c>ready</c>.
     /// </para>
     /// </remarks>
     /// <example>
@@ -61,10 +63,14 @@ public static class CircuitDashboardExtensions
         ArgumentNullException.ThrowIfNull(pattern);
         var path = "/" + pattern.Trim('/');
         var earlierPages = MappedPages.Add(routes, path);
-        var options = new CircuitDashboardOptions { PagePath = path };
-        configure?.Invoke(options);
         var services = routes.ServiceProvider;
         var time = services.GetService<TimeProvider>() ?? TimeProvider.System;
+        var options = new CircuitDashboardOptions
+        {
+            PagePath = path,
+            Readiness = services.GetService<HealthCheckService>() is { } checks ? new(checks, time) : null,
+        };
+        configure?.Invoke(options);
         var views = new CircuitViews(options, options.Circuits ?? (() => CircuitsOf(services)), time);
         var group = routes.MapGroup("");
         var page = PageEndpoints.Map(group, path, hasOwnApi: earlierPages > 0);

@@ -1,4 +1,5 @@
 using CretoAkka.Configuration;
+using CretoAkka.Dashboard.Feeds;
 
 namespace CretoAkka.Dashboard;
 
@@ -29,6 +30,9 @@ public sealed class CircuitDashboardOptions
 
     /// <summary>The path at which the page is mapped.</summary>
     internal string PagePath { get; init; } = "/";
+
+    /// <summary>The readiness of the host, or null if the host has no health checks.</summary>
+    internal Readiness? Readiness { get; init; }
 }
 
 /// <summary>A group of buttons that run commands of the application. Immutable.</summary>

@@ -44,6 +44,9 @@ internal sealed class CircuitSource(
         return _last = now;
     }
 
+    /// <summary>Brings the host's readiness up to date for a new reader.</summary>
+    public Task RefreshAsync() => options.Readiness?.RefreshAsync() ?? Task.CompletedTask;
+
     /// <summary>Reads the current state of the node.</summary>
     public NodeJson Read()
     {
@@ -56,7 +59,7 @@ internal sealed class CircuitSource(
                 Page = options.PagePath,
             };
         var (peers, quorum, groups) = (found.GetPeers(), found.GetQuorum(), found.Groups.Summarize());
-        var members = QuorumJson.Of(quorum, peers.Any(peer => peer.Stats.IsSuspected), runbook);
+        var members = QuorumJson.Of(found.Self, quorum, peers.Any(peer => peer.Stats.IsSuspected), runbook);
         var areTooManyFaulty = quorum.WeightOf(quorum.Charged) > quorum.Membership?.Rule.Faulty;
         return new NodeJson(
             found.Self.Value,
@@ -70,6 +73,7 @@ internal sealed class CircuitSource(
             Headline = PlainWords.Headline(found.Self.Value, quorum, groups, peers),
             Groups = GroupsJson.Of(groups),
             SeemsCutOff = !quorum.IsQuorumReached && found.SeemsCutOff,
+            NotReady = quorum.IsQuorumReached ? options.Readiness?.FindFault() : null,
             Runbook = runbook,
             Page = options.PagePath,
         };
@@ -82,7 +86,7 @@ internal sealed class CircuitSource(
             return CircuitReading.Read(peer, quorum.Membership) with
             {
                 Evidence = isCharged ? fault?.ToString() ?? "Reported" : null,
-                Trouble = Troubles.Of(peer, evidence, isUnsafe, recent, Timeline.Outages, runbook),
+                Trouble = Troubles.Of(peer, evidence, isUnsafe, recent, Timeline, runbook),
                 Lately = recent,
                 Via = peer.Via?.Value,
                 Client = peer.IsClient,

@@ -66,6 +66,7 @@ internal sealed class CircuitViews : IDisposable
         var options = new CircuitDashboardOptions
         {
             Node = _options.Node, Settings = _options.Settings, PagePath = _options.PagePath,
+            Readiness = _options.Readiness,
         };
         lock (_lock)
         {

@@ -10,14 +10,6 @@ namespace CretoAkka.Dashboard.Feeds;
 /// </summary>
 internal sealed class OutageDates(TimeProvider time)
 {
-    /// <summary>
-    /// A circuit is flapping if it has more outages than this within <see cref="FlappingWindow"/>. The CircuitFlapping
-    /// alert uses the same numbers.
-    /// </summary>
-    private const int FlappingAbove = 3;
-
-    private static readonly TimeSpan FlappingWindow = TimeSpan.FromMinutes(15);
-
     // Two calculations of the same outage's start time differ slightly, because the circuit and the wall clock are not
     // read at the same moment. Start times within this tolerance count as equal.
     private static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(5);
@@ -30,11 +22,7 @@ internal sealed class OutageDates(TimeProvider time)
         if (stats.Outage is not { } outage)
             return null;
         var since = time.GetUtcNow() - outage.Length;
-        var isFailure = outage.Cause is not (TransitionCause.ForcedOpen or TransitionCause.Evidence);
-        var dated = new DatedOutage(outage.Number, since, outage.FailedProbes, isFailure ? [since] : [])
-        {
-            IsSuspected = stats.IsSuspected,
-        };
+        var dated = new DatedOutage(outage.Number, since, outage.FailedProbes) { IsSuspected = stats.IsSuspected };
         var kept = _last.AddOrUpdate(peer, dated, (_, last) => Merge(last, dated));
         return IsSame(kept, dated) ? kept with { FailedProbes = outage.FailedProbes } : dated;
     }
@@ -59,14 +47,6 @@ internal sealed class OutageDates(TimeProvider time)
     public DatedOutage? EndSuspicion(PeerId peer) =>
         _last.TryGetValue(peer, out var last) && last.IsSuspected ? End(peer) : null;
 
-    /// <summary>Returns the start of the earliest recent outage if the circuit is flapping; otherwise null.</summary>
-    public DateTimeOffset? FlappingSince(PeerId peer) =>
-        _last.TryGetValue(peer, out var last)
-        && last.Begins.Length > FlappingAbove
-        && time.GetUtcNow() - last.Begins[0] <= FlappingWindow
-            ? last.Begins[0]
-            : null;
-
     /// <summary>Forgets the outages of all peers except the given ones.</summary>
     public void Retain(IEnumerable<PeerId> peers)
     {
@@ -83,9 +63,7 @@ internal sealed class OutageDates(TimeProvider time)
             {
                 FailedProbes = Math.Max(last.FailedProbes, next.FailedProbes), IsSuspected = next.IsSuspected,
             };
-        return next.Since < last.Since
-            ? last
-            : next with { Begins = next.Begins is [] ? [] : [.. last.Begins.TakeLast(FlappingAbove), next.Since] };
+        return next.Since < last.Since ? last : next;
     }
 
     private static bool IsSame(DatedOutage one, DatedOutage other) =>
@@ -96,11 +74,7 @@ internal sealed class OutageDates(TimeProvider time)
 /// <param name="Number">The sequence number of this outage among the outages of its circuit.</param>
 /// <param name="Since">When the outage began.</param>
 /// <param name="FailedProbes">How many probes have failed during the outage.</param>
-/// <param name="Begins">
-/// The start times of the peer's latest outages, oldest first and including this outage. A force or a quarantine is no
-/// flapping, so it empties the list.
-/// </param>
-internal sealed record DatedOutage(long Number, DateTimeOffset Since, long FailedProbes, DateTimeOffset[] Begins)
+internal sealed record DatedOutage(long Number, DateTimeOffset Since, long FailedProbes)
 {
     /// <summary>Whether the timeline has recorded the end of the outage.</summary>
     public bool IsOver { get; init; }

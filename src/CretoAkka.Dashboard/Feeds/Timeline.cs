@@ -35,6 +35,9 @@ internal sealed class Timeline(TimeProvider time)
     /// <summary>The start times of the outages of these circuits.</summary>
     public OutageDates Outages { get; } = new(time);
 
+    /// <summary>The circuits that flap.</summary>
+    public Flapping Flapping { get; } = new(time);
+
     /// <summary>The peers' activity over the last minute.</summary>
     public RecentActivity Recent { get; } = new(time);
 
@@ -50,6 +53,8 @@ internal sealed class Timeline(TimeProvider time)
     {
         if (message is QuorumProtocol.EvidenceReported evidence)
             _evidence[evidence.Peer] = evidence.Kind;
+        if (message is CircuitProtocol.CircuitOpened opened)
+            Flapping.Record(opened);
         if (Entries.Of(message) is not { } entry)
             return;
         if (OutageOf(message) is { } outage)
@@ -65,6 +70,7 @@ internal sealed class Timeline(TimeProvider time)
     {
         Recent.Sample(peers);
         Outages.Retain(peers.Select(peer => peer.Peer));
+        Flapping.Retain(peers.Select(peer => peer.Peer));
         if (_evidence.Count > peers.Count + Capacity) // Until then, a removed peer that returns still has its evidence.
         {
             foreach (var gone in _evidence.Keys.Except(peers.Select(peer => peer.Peer)))
@@ -72,6 +78,7 @@ internal sealed class Timeline(TimeProvider time)
         }
         foreach (var peer in peers)
         {
+            Flapping.Update(peer);
             if (peer.Stats.Outage is null && Outages.EndSuspicion(peer.Peer) is { } over)
                 Add(Entries.Trusted(peer.Peer) with { Since = over.Since, FailedProbes = over.FailedProbes });
         }

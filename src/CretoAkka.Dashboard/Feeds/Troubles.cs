@@ -13,22 +13,22 @@ internal static class Troubles
     /// <param name="evidence">The peer's proven fault in words, or null if there is no evidence against it.</param>
     /// <param name="isUnsafe">Whether the peer is one of more than f members that are proven faulty.</param>
     /// <param name="recent">The peer's activity over the last minute, or null if it is not known.</param>
-    /// <param name="dates">Provides the start times of the peer's outages.</param>
+    /// <param name="past">Knows the peer's outages.</param>
     /// <param name="runbook">The URL or path of the runbook, used for the link to the alert's section.</param>
     public static TroubleJson? Of(
-        PeerReport peer, string? evidence, bool isUnsafe, RecentActivityJson? recent, OutageDates dates, string runbook)
+        PeerReport peer, string? evidence, bool isUnsafe, RecentActivityJson? recent, Timeline past, string runbook)
     {
         var outage = peer.Stats.Outage;
-        var dated = dates.Date(peer.Peer, peer.Stats);
-        var flapping = peer.IsClient ? null : dates.FlappingSince(peer.Peer);
+        var dated = past.Outages.Date(peer.Peer, peer.Stats);
+        var flapping = peer.IsClient ? null : past.Flapping.Since(peer);
         var alert = peer.Stats switch
         {
             _ when isUnsafe => Alerts.SafetyAlarm,
             _ when evidence is not null || peer.Stats.Mode == CircuitMode.Quarantined => Alerts.Quarantined,
             not { State: CircuitState.Closed, IsSuspected: false } when peer.IsClient => null,
             { IsSuspected: true } => Alerts.PeerSuspected,
-            _ when flapping is not null => Alerts.CircuitFlapping,
             { State: not CircuitState.Closed } => Alerts.CircuitOpen,
+            _ when flapping is not null => Alerts.CircuitFlapping,
             _ when recent is { Overflowed: > 0 } => Alerts.QueueOverflowing,
             _ when recent is { Lost: > 0 } => Alerts.MessagesLost,
             _ when peer.IsFlooding => Alerts.PeerFlooding,

@@ -52,12 +52,12 @@ internal sealed class CircuitEndpoints
         var settings = (view ?? _views.Main).Source.Settings;
         Responses.SetCorsHeaders(context, settings);
         if (!PageAccess.Allows(context, settings) && !PageAccess.Allows(context, _views.Main.Source.Settings))
+        {
             await PageAccess.RefuseAsync(context);
-        else if (view is null)
-            await RequestedInstance.RefuseAsync(context);
-        else
-            return view;
-        return null;
+            return null;
+        }
+        await (view?.Source.RefreshAsync() ?? RequestedInstance.RefuseAsync(context));
+        return view;
     }
 
     private async Task WriteAsync(HttpContext context)

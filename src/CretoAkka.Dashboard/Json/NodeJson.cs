@@ -33,6 +33,11 @@ internal sealed record NodeJson(
     /// <summary>The sentence that explains <see cref="SeemsCutOff"/>, or null.</summary>
     public string? Advice => SeemsCutOff ? $"{QuorumWords.CutOff}." : null;
 
+    /// <summary>
+    /// Why the host is not ready, or null. Also null without a quorum, which already explains a failing check.
+    /// </summary>
+    public string? NotReady { get; init; }
+
     /// <summary>The location of the runbook for this node.</summary>
     public required string Runbook { get; init; }
 
@@ -67,6 +72,9 @@ internal sealed record QuorumJson(
     long Refusals,
     long Evictions)
 {
+    /// <summary>The weight of this node, or 0 if it is no member.</summary>
+    public required long Weight { get; init; }
+
     /// <summary>The alert that applies, <c>QuorumLost</c> or <c>QuorumAtRisk</c>, or null.</summary>
     public required string? Alert { get; init; }
 
@@ -74,12 +82,13 @@ internal sealed record QuorumJson(
     public required string? Runbook { get; init; }
 
     /// <summary>Converts the state of the membership. Returns null if no members are declared.</summary>
+    /// <param name="self">The name of this node.</param>
     /// <param name="stats">The state of the membership.</param>
     /// <param name="isAnySuspected">
     /// Whether any peer is failing while the isolation budget keeps its circuit closed.
     /// </param>
     /// <param name="runbook">The URL or path of the runbook, used for the link to the alert's section.</param>
-    public static QuorumJson? Of(QuorumStats stats, bool isAnySuspected, string runbook)
+    public static QuorumJson? Of(PeerId self, QuorumStats stats, bool isAnySuspected, string runbook)
     {
         if (stats.Membership is not { } members)
             return null;
@@ -99,6 +108,7 @@ internal sealed record QuorumJson(
             stats.Refusals,
             stats.Evictions)
         {
+            Weight = members.WeightOf(self.Value),
             Alert = alert,
             Runbook = alert is null ? null : Alerts.Link(runbook, alert),
         };

@@ -1,21 +1,22 @@
 // Wires streams to what is shown. What a stream says is drawn at once; what counts down, ten times a second.
 
 import { byId, el, setClass, setText } from "./dom.js";
-import { plural } from "./format.js";
+import { byName, plural } from "./format.js";
 import { whyOf, withoutClients, wordOf } from "./circuit.js";
 import { NodeStream } from "./streams.js";
 import { QuorumLine } from "./quorum.js";
-import { flowText, Matrix } from "./matrix.js";
+import { flowClass, flowText, Matrix } from "./matrix.js";
 import { Cards } from "./cards.js";
 import { Instances } from "./instances.js";
 import { byOperators, everything, Timeline } from "./timeline.js";
 import { isOfIsolation } from "./outages.js";
 import { Troubles } from "./trouble.js";
 import { LatencyChart } from "./chart.js";
-import { Control } from "./control.js";
+import { Control, say } from "./control.js";
 import { prefetchRunbook } from "./help.js";
 import { renderPanel } from "./panel.js";
 import { keepTokenOfLink } from "./tokens.js";
+import { verdictOf } from "./verdict.js";
 
 const TICK = 100;
 const MANY = 400;
@@ -30,7 +31,7 @@ const here = (nodes) =>
   (nodes.includes(location.origin) ? location.origin : location.origin.replace("//localhost:", "//127.0.0.1:"));
 keepTokenOfLink();
 const own = new NodeStream(root, query, true, changed);
-const control = new Control(own, render);
+const control = new Control(own, () => streams, render);
 const quorum = new QuorumLine(byId("quorum"));
 const troubles = new Troubles(byId("trouble"), byId("troubles"), byId("troubles-more"));
 const matrix = new Matrix(byId("matrix"), choose);
@@ -51,10 +52,12 @@ function choose(stream) {
 }
 
 function changed(stream, kind, data) {
+  nameUnheard();
   nameApart();
   isNews = true;
   // What another node says is drawn at the next tick: it must not have the page draw as often as it likes.
-  if (stream === own && kind === "answer") control.draw();
+  if (kind === "wrong token") say("The token is wrong, or the node has restarted with another one.");
+  if (stream === own) control.draw();
   if (data === null || stream !== own) return;
   if (kind === "hello") follow(data.nodes);
   // What comes before the first state has happened before this page was opened.
@@ -70,6 +73,17 @@ function follow(nodes) {
   const added = others.map((node) => new NodeStream(node, query, false, changed));
   const place = (s) => (s === own ? nodes.indexOf(here(nodes)) : nodes.indexOf(s.base));
   streams = [...streams, ...added].sort((a, b) => place(a) - place(b));
+}
+
+// A node that has never answered has not said its name. If there are as many peers without a row, those are their
+// names. The order does not matter, because such rows are all empty.
+function nameUnheard() {
+  if (!own.state?.running) return;
+  const unheard = streams.filter((s) => !s.hello && s.flow === "none");
+  const named = new Set(streams.map((s) => s.hello?.node));
+  const peers = withoutClients(own.state.circuits).map((c) => c.peer).filter((peer) => !named.has(peer));
+  const names = peers.length === unheard.length ? peers.sort(byName) : [];
+  for (const stream of streams) stream.presumed = names[unheard.indexOf(stream)];
 }
 
 // This node's name is its own, and of two others the one that is named first has it.
@@ -90,7 +104,7 @@ function announce(entries) {
 
 function render() {
   troubles.render(streams, own);
-  quorum.render(own, troubles.count > 0);
+  quorum.render(verdictOf(streams, troubles.count > 0), own.state?.runbook);
   matrix.render(streams, chosen, own);
   instances.render(own.state);
   cards.render(chosen, own.state?.runbook);
@@ -126,8 +140,7 @@ function renderWords() {
 // Of many nodes those whose stream does not flow.
 function renderNodes() {
   const list = byId("nodes");
-  const isDown = (stream) => stream.state && !stream.state.running;
-  const silent = streams.filter((stream) => stream.flow !== "live" || isDown(stream));
+  const silent = streams.filter((stream) => flowClass(stream) !== "live");
   const shown = streams.length > MOST_NODES ? silent.slice(0, MOST_NODES) : streams;
   const rest = streams.length - shown.length;
   if (list.children.length !== shown.length + (rest ? 1 : 0)) {
@@ -135,9 +148,9 @@ function renderNodes() {
     list.replaceChildren(...items, ...(rest ? [el("li")] : []));
   }
   for (const [i, stream] of shown.entries()) {
-    setClass(list.children[i], `flow ${isDown(stream) ? "down" : stream.flow}`);
+    setClass(list.children[i], `flow ${flowClass(stream)}`);
     setText(list.children[i].firstChild, stream.name);
-    setText(list.children[i].lastChild, flowText(stream, isDown(stream)));
+    setText(list.children[i].lastChild, flowText(stream));
   }
   if (!rest) return;
   const live = streams.length - silent.length;

@@ -129,9 +129,9 @@ class Card {
     setHidden(this.now, circuit.suspected); // Its circuit is closed, but that is no good news.
     const left = circuit.changesIn === null ? null : Math.max(0, circuit.changesIn - age);
     const spent = circuit.timeInState + age;
-    setText(this.before, left === null && circuit.state === "Closed" ? "closed for" : "");
+    setText(this.before, left === null ? { Closed: "closed for", HalfOpen: "half-open for" }[circuit.state] ?? "" : "");
     setHidden(this.before, this.before.textContent === "");
-    setText(this.left, left === null ? time(Math.floor(spent)) : countdown(left));
+    setText(this.left, left === null ? (spent < 1 ? "0 s" : time(Math.floor(spent))) : countdown(left));
     setText(this.what, nextOf(circuit));
     const share = left === null ? 0 : left / (left + spent || 1);
     this.fillBar.style.width = `${(100 * share).toFixed(1)}%`;
@@ -179,7 +179,7 @@ function nextOf(circuit) {
   if (circuit.mode === "Quarantined") return "in quarantine, until it is released";
   if (circuit.state === "Open") return "until it is tried again";
   if (circuit.state === "HalfOpen")
-    return `${timed ? "until open again, " : ""}${circuit.probesSucceeded} of ${circuit.successThreshold} `
+    return `${timed ? "until open again, " : "· "}${circuit.probesSucceeded} of ${circuit.successThreshold} `
       + "probes succeeded";
   return "";
 }

@@ -43,13 +43,15 @@ export const isReached = (circuit) => circuit.reach === "Reached";
 
 export const isTroubled = (circuit) => Boolean(circuit.trouble);
 
+export const isCharged = (circuit) => Boolean(circuit.evidence) || circuit.mode === "Quarantined";
+
 // Clients come and go, so the headline does not count them.
 export const withoutClients = (circuits) => circuits.filter((circuit) => !circuit.client);
 
 // How bad it is; 0: nothing is wrong.
 function badness(circuit) {
   if (!isTroubled(circuit)) return 0;
-  if (circuit.evidence || circuit.mode === "Quarantined") return 5;
+  if (isCharged(circuit)) return 5;
   if (circuit.mode === "ForcedOpen") return 2;
   return circuit.state !== "Closed" ? 4 : circuit.suspected ? 3 : 1;
 }

@@ -1,7 +1,8 @@
 // What an operator may do, with the token. Without control there is not a button on the page.
 
-import { byId, el, setHidden, setText } from "./dom.js";
-import { bearer, keep, keepTokenOfLink, tokens } from "./tokens.js";
+import { byId, el, keepFocusIn, setHidden } from "./dom.js";
+import { bearer, drop, keep, keepTokenOfLink, tokens } from "./tokens.js";
+import { quarantining } from "./trouble.js";
 
 const SHOWN_FOR = 8000;
 const OFFERED_FOR = 15000;
@@ -12,8 +13,9 @@ const PATIENCE_FOR_PANEL = 60000;
 const NO_ANSWER = "The node did not answer. The command will not run later; the page will show whether it has run.";
 
 export class Control {
-  constructor(stream, changed) {
+  constructor(stream, allStreams, changed) {
     this.stream = stream;
+    this.allStreams = allStreams;
     this.changed = changed;
     this.accepted = null;
     addEventListener("hashchange", () => keepTokenOfLink() && this.useTokens());
@@ -59,13 +61,13 @@ export class Control {
       this.useTokens();
     };
     const form = el("form", { onsubmit }, input, el("button", { type: "submit" }, "Use"));
-    byId("access").replaceChildren(...{
+    keepFocusIn(byId("access"), () => byId("access").replaceChildren(...{
       locked: [note("This page needs a token."), form],
       off: [note("Commands are off: see creto.dashboard.allow-control.")],
       asks: [note("Commands need a token."), form],
       allowed: [note("Commands are allowed."),
         el("button", { type: "button", class: "quiet-button", onclick: () => this.forget() }, "Forget token")],
-    }[shown]);
+    }[shown]));
     this.changed();
   }
 
@@ -83,7 +85,7 @@ export class Control {
         signal: AbortSignal.timeout(patience),
       });
       const [text, type] = [await answer.text(), answer.headers.get("Content-Type") ?? ""];
-      if (answer.status === 401 && tokens.commands === token) this.forget();
+      if (answer.status === 401) drop(token);
       if (type.startsWith("application/json")) return JSON.parse(text);
       if (type.startsWith("text/plain")) return { reply: "Failed", message: text.trim() };
       if (answer.status < 500) return { reply: "Failed", message: `The answer was ${answer.status}.` };
@@ -107,7 +109,10 @@ export class Control {
     const title = `${peer}: ${act}.`;
     const reply = await this.command(title, `/api/circuits/${encodeURIComponent(peer)}/${act}`, { body });
     const advice = reply.reply === "BudgetSpent" ? ' To override that, press "Force open anyway".' : "";
-    say(`${title} ${reply.message}${advice}`, { stays: reply.isLost });
+    const others = act === "release" ? quarantining(this.allStreams(), peer) : [];
+    const links = others.map((stream) => el("a", { href: stream.link }, stream.name));
+    say(`${title} ${reply.message}${advice}${links.length ? " It is still quarantined on:" : ""}`,
+      { stays: reply.isLost || links.length > 0, links });
     return reply;
   }
 
@@ -152,18 +157,20 @@ class Buttons {
   // In quarantine nothing but a release is obeyed.
   fill(circuit) {
     const isHeld = circuit.mode === "Quarantined";
-    for (const node of this.forces) setHidden(node, isHeld);
-    setHidden(this.reset, isHeld);
-    setHidden(this.release, !isHeld && !circuit.evidence);
-    setHidden(this.insist, circuit.state !== "Closed" || performance.now() >= this.offeredUntil);
+    keepFocusIn(this.root, () => {
+      for (const node of this.forces) setHidden(node, isHeld);
+      setHidden(this.reset, isHeld);
+      setHidden(this.release, !isHeld && !circuit.evidence);
+      setHidden(this.insist, circuit.state !== "Closed" || performance.now() >= this.offeredUntil);
+    });
   }
 }
 
 let timer = 0;
 
-function say(text, { stays } = {}) {
+export function say(text, { stays, links = [] } = {}) {
   const node = byId("said");
-  setText(node, text);
+  node.replaceChildren(text, ...links);
   node.classList.add("shown");
   clearTimeout(timer);
   timer = setTimeout(() => node.classList.remove("shown"), stays ? PATIENCE_FOR_PANEL : SHOWN_FOR);

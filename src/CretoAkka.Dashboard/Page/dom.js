@@ -41,6 +41,16 @@ export function setAttribute(node, name, value) {
   else if (node.getAttribute(name) !== String(value)) node.setAttribute(name, value);
 }
 
+// Runs a change. If that hides or removes the control that has the focus, the field or the last button gets it.
+export function keepFocusIn(root, change) {
+  const focused = root.contains(document.activeElement) && document.activeElement;
+  change();
+  if (!focused || (focused.isConnected && !focused.hidden)) return;
+  const control = root.querySelector("input") ?? [...root.querySelectorAll("button:not([hidden])")].at(-1);
+  if (!control) root.tabIndex = -1;
+  (control ?? root).focus({ preventScroll: true });
+}
+
 // The children of an element, one view for each item. An item keeps its view, so a click or a selection survives.
 export class List {
   // create: makes the view of an item, which has its element as "root". leading: elements before those of the items.

@@ -55,8 +55,8 @@ class Row {
     setAttribute(this.button, "aria-pressed", isChosen);
     setClass(this.root, `${isChosen ? "chosen " : ""}${stream.flow === "live" ? "" : "faded"}`);
     setText(this.name, stream.name);
-    setText(this.flow, flowText(stream, down));
-    setClass(this.flow, `flow ${down ? "down" : stream.flow}`);
+    setText(this.flow, flowText(stream));
+    setClass(this.flow, `flow ${flowClass(stream)}`);
     const of = new Map((stream.state?.circuits ?? []).map((c) => [c.peer, c]));
     this.cells.show(peers, (peer) => peer, ({ root, word, more }, peer) => {
       const circuit = of.get(peer);
@@ -88,12 +88,17 @@ function troubledFirst(streams, peers) {
   return [most(streams, reporting), most(peers, reported)];
 }
 
-export function flowText(stream, down) {
+export function flowClass({ state, flow }) {
+  if (state && !state.running) return "down";
+  return flow === "live" && state.notReady ? "unready" : flow;
+}
+
+export function flowText(stream) {
   if (stream.flow === "none") return "not connected";
   if (stream.flow === "refused") return "refuses this page";
   if (stream.flow === "wrong") return "not understood";
   if (stream.flow === "stale") return `stale ${time(Math.floor(stream.silence))}`;
-  return down ? "down" : "live";
+  return !stream.state.running ? "down" : stream.state.notReady ? "not ready" : "live";
 }
 
 function extra(circuit, age) {

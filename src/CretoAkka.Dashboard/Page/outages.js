@@ -6,8 +6,11 @@ import { when, plural, time } from "./format.js";
 export function linesOf(stream) {
   const lines = [];
   const outages = new Map();
+  const detours = new Map();
   for (const entry of stream.entries) {
-    const line = { ...entry, node: stream.name, isOwn: stream.isOwn };
+    const link = `${entry.instance} ${entry.peer}`;
+    if (entry.kind === "detour") detours.set(link, entry.word === "Detour" && entry.cause);
+    const line = { ...entry, node: stream.name, isOwn: stream.isOwn, via: detours.get(link) };
     const key = outageOf(entry);
     const begun = outages.get(key);
     if (begun) grow(begun, line);
@@ -43,6 +46,7 @@ function grow(line, latest) {
   line.number = latest.number;
   line.kind = latest.kind;
   line.word = latest.word;
+  line.via = latest.via;
   line.failedProbes = latest.failedProbes;
   line.ended = isOver ? Date.parse(latest.time) : Infinity;
   line.time = isOver ? latest.time : line.since;
@@ -56,7 +60,8 @@ export function together(lines) {
     .sort((a, b) => (b.ended < Infinity) - (a.ended < Infinity) || b.isOwn - a.isOwn || b.began - a.began);
   for (const line of seen) {
     const same = outages.find((o) =>
-      o.peer === line.peer && o.lasts === line.lasts && line.began <= o.ended && line.ended >= o.began);
+      o.peer === line.peer && o.lasts === line.lasts && !o.via === !line.via
+      && line.began <= o.ended && line.ended >= o.began);
     if (!same) outages.push({ ...line, observers: [line.node] });
     else if (!same.observers.includes(line.node)) same.observers.push(line.node);
   }

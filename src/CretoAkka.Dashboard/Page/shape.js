@@ -53,6 +53,7 @@ const isCircuit = isLike({
 const isQuorum = isLike({
   ...all(isNumber, "epoch total faulty quorum reached cut limit margin refusals evictions"),
   localIsolation: isSwitch,
+  weight: orNone(isNumber),
   alert: orNone(isText),
 });
 
@@ -88,7 +89,7 @@ const shapes = {
     quorum: orNone(isQuorum),
     groups: orNone(isGroups),
     circuits: (v) => isList(isCircuit, most)(v) && new Set(v.map((c) => c.peer)).size === v.length,
-    ...all(orNone(isText), "runbook headline"),
+    ...all(orNone(isText), "runbook headline notReady page"),
     seemsCutOff: orNone(isSwitch),
     advice: orNone(isText),
     instance: orNone(isName),

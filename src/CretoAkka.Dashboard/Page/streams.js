@@ -4,7 +4,7 @@ import { latencies } from "./circuit.js";
 import { eventsOf } from "./events.js";
 import { isKnown, LONGEST_FRAME, read } from "./shape.js";
 import { outageOf } from "./outages.js";
-import { bearer, tokens } from "./tokens.js";
+import { bearer, drop, tokens } from "./tokens.js";
 
 const RETRY = 2000;
 const REOPEN_AFTER = 10000;
@@ -37,7 +37,7 @@ export class NodeStream {
 
   // What it calls itself.
   get said() {
-    return this.state?.node || this.hello?.node || this.address;
+    return this.state?.node || this.hello?.node || this.presumed || this.address;
   }
 
   // What the page calls it: a name that another has already does not tell who it is.
@@ -54,6 +54,14 @@ export class NodeStream {
     const asked = Math.min(LONGEST_PATIENCE, 3000 * (this.hello?.interval ?? 1));
     const patience = Math.max(LONGEST_SILENCE, asked);
     return performance.now() - this.heardAt > patience ? "stale" : "live";
+  }
+
+  // The link to its own page. A node chooses only the path.
+  get link() {
+    const url = new URL(this.query, this.base);
+    url.pathname = this.state.page ?? "/";
+    url.hash = tokens.reading && `token=${tokens.reading}`;
+    return url.href;
   }
 
   get silence() {
@@ -75,8 +83,9 @@ export class NodeStream {
       { headers: bearer(token), cache: "no-store", signal: request.signal }).catch(() => null);
     if (request !== this.request) return;
     this.refusal = answer?.status >= 400 && answer.status < 500 ? answer.status : null;
-    if (this.isOwn && this.refusal === 401) tokens.reading = "";
-    this.changed(this, "answer", null);
+    const isTokenWrong = this.isOwn && this.refusal === 401 && token !== "";
+    if (isTokenWrong) drop(token);
+    this.changed(this, isTokenWrong ? "wrong token" : "answer", null);
     if (answer?.ok) await this.listen(answer.body);
     request.abort();
     if (request === this.request) this.reopenIn(RETRY);

@@ -49,11 +49,13 @@ function row(line, nodes) {
   // The line of an outage has the cause of its beginning, which must not read as the cause of its end.
   const isOver = line.ended < Infinity;
   const story = isOver ? [length, `cause: ${whyOf(line)}`] : [whyOf(line), length];
-  const facts = [...story, observers, line.from && `from ${line.from}`];
+  // An outage that a detour has ended leaves the link cut.
+  const end = isOver && (line.via ? { word: "Link cut", tone: "half" } : { word: "Outage over", tone: "closed" });
+  const facts = [isOver && line.via && `reached ${line.via}`, ...story, observers, line.from && `from ${line.from}`];
   return el("li", {},
     el("time", { datetime: line.time }, clock(line.time)),
     el("span", { class: "path" }, pathOf(line)),
-    el("span", { class: `word tone-${isOver ? "closed" : toneOf(line)}` }, isOver ? "Outage over" : wordOf(line)),
+    el("span", { class: `word tone-${end ? end.tone : toneOf(line)}` }, end ? end.word : wordOf(line)),
     el("span", { class: "cause" }, facts.filter(Boolean).join(" · ")));
 }
 

@@ -1,7 +1,7 @@
 // Who is in trouble, the worst first: since when, where, what it did lately, and what to do.
-import { el, List, setClass, setHidden, setText } from "./dom.js";
+import { el, List, setAttribute, setClass, setHidden, setText } from "./dom.js";
 import { blame } from "./blame.js";
-import { detour, isReached, lately, positionOf, silence, undelivered, whyOf, worst } from "./circuit.js";
+import { detour, isCharged, isReached, lately, positionOf, silence, undelivered, whyOf, worst } from "./circuit.js";
 import { plural, time, when } from "./format.js";
 import { Help } from "./help.js";
 
@@ -27,25 +27,38 @@ export class Troubles {
   }
 }
 
-// One line for each cause, and then one for the failing links to each other node. Lines that most nodes share lead.
+// The lines for each cause, and then those for the failing links to each other node. Troubles share a line only if they
+// have the same reason. Lines that most nodes share lead.
 function linesOf(running, own) {
   const { causes, troubles } = blame([...running].map(([name, { state }]) => ({ name, circuits: state.circuits })));
   const isOwn = (trouble) => trouble.observer === own;
-  const line = (kind, node, all) => ({
-    kind, node, key: `${kind} ${node}`, troubles: all,
-    first: all.toSorted((a, b) => isOwn(b) - isOwn(a) || worst(a.circuit, b.circuit))[0],
-  });
+  const linesAbout = (kind, node, all) => [...Map.groupBy(all, reasonOf)].map(([reason, same]) => ({
+    kind, node, key: `${kind} ${reason} ${node}`, troubles: same,
+    first: same.toSorted((a, b) => isOwn(b) - isOwn(a) || worst(a.circuit, b.circuit))[0],
+  }));
   const [to, from] = [Map.groupBy(troubles, (t) => t.peer), Map.groupBy(troubles, (t) => t.observer)];
   const ofOthers = (node) => (to.get(node) ?? []).filter((trouble) => !causes.has(trouble.observer));
   const ofCause = (node) => {
-    if (ofOthers(node).length > 0) return line("cause", node, ofOthers(node));
-    return running.has(node) ? line("observer", node, from.get(node)) : line("cause", node, to.get(node));
+    if (ofOthers(node).length > 0) return linesAbout("cause", node, ofOthers(node));
+    return running.has(node) ? linesAbout("observer", node, from.get(node)) : linesAbout("cause", node, to.get(node));
   };
   const links = [...to.keys()].filter((node) => !causes.has(node) && ofOthers(node).length > 0);
-  return [[...causes].map(ofCause), links.map((node) => line("link", node, ofOthers(node)))].flatMap((lines) =>
+  const ofLink = (node) => linesAbout("link", node, ofOthers(node));
+  return [[...causes].flatMap(ofCause), links.flatMap(ofLink)].flatMap((lines) =>
     lines.sort((a, b) => b.troubles.length - a.troubles.length
       || isOwn(b.first) - isOwn(a.first) || worst(a.first.circuit, b.first.circuit)));
 }
+
+// Nodes notice one failure in different ways, so all failures are one reason.
+function reasonOf({ circuit }) {
+  if (isCharged(circuit)) return "evidence";
+  if (circuit.mode === "ForcedOpen") return "forced";
+  return isReached(circuit) ? circuit.trouble.alert : "failure";
+}
+
+// The other nodes that quarantine a peer. A command reaches only the page's own node.
+export const quarantining = (streams, peer) => streams.filter((s) => !s.isOwn && s.flow === "live"
+  && s.state.circuits.some((c) => c.peer === peer && c.mode === "Quarantined"));
 
 class Row {
   word = el("span", { class: "pill" });
@@ -53,7 +66,10 @@ class Row {
   why = el("span", { class: "why" });
   help = new Help();
   facts = el("span", { class: "note" });
-  root = el("li", {}, this.word, this.who, this.why, this.help.root, this.facts);
+  elsewhere = el("span", { class: "note elsewhere" });
+  lead = el("span");
+  pages = new List(this.elsewhere, () => ({ root: el("a") }), this.lead);
+  root = el("li", {}, this.word, this.who, this.why, this.help.root, this.facts, this.elsewhere);
 
   // A line of the kind "observer" is about a node that has trouble with the others, while they have none with it.
   fill({ kind, node, troubles, first: { circuit, observer } }, running, nodes, runbook) {
@@ -78,6 +94,13 @@ class Row {
       kind !== "link" && running.has(node) && reachOf(running.get(node).state),
       kind !== "observer" && hostOf(circuit.address),
     ].filter(Boolean).join(" · "));
+    const others = isCharged(circuit) ? quarantining([...running.values()], circuit.peer) : [];
+    setHidden(this.elsewhere, others.length === 0);
+    setText(this.lead, others.length > 0 ? "Quarantined on other nodes:" : "");
+    this.pages.show(others, (stream) => stream, ({ root }, stream) => {
+      setText(root, stream.name);
+      setAttribute(root, "href", stream.link);
+    });
   }
 }
 

@@ -62,6 +62,10 @@ internal sealed class CircuitPage : IAsyncDisposable
 
     public Task PressAsync(string peer, string button) => Button(peer, button).ClickAsync();
 
+    /// <summary>Tells the page that its tab is in the background. A headless browser shows all tabs.</summary>
+    public Task HideAsync() =>
+        Page.EvaluateAsync("() => { Object.defineProperty(document, 'hidden', { value: true }); }");
+
     /// <summary>The state label on a peer's card.</summary>
     public ILocator Word(string peer) => Card(peer).Locator("header .pill");
 

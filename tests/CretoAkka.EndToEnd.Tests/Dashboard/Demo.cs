@@ -58,6 +58,18 @@ internal sealed class Demo : IAsyncDisposable
         answer.EnsureSuccessStatusCode();
     }
 
+    /// <summary>Writes a value through a node, again and again until the group has committed it.</summary>
+    public async Task CommitAsync(int node)
+    {
+        var url = new UriBuilder(Url) { Port = Url.Port + node - 1, Path = "/kv/a" }.Uri;
+        for (var isCommitted = false; !isCommitted;)
+        {
+            using var value = new StringContent("1");
+            using var answer = await _http.PutAsync(url, value);
+            isCommitted = answer.IsSuccessStatusCode;
+        }
+    }
+
     public async Task<HttpResponseMessage> PostAsync(string path, string? token)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(Url, path));

@@ -1,5 +1,6 @@
 using CretoAkka.Core.Circuits;
 using CretoAkka.Dashboard;
+using CretoAkka.Quorums;
 using CretoAkka.TestSupport.Dashboard;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
@@ -51,8 +52,7 @@ public sealed class OperatorPageTests(Chromium chromium)
         for (var tab = 2; tab <= 9; tab++)
         {
             await front.SaysAsync("node-2", "Closed");
-            // A headless browser shows all of its tabs.
-            await front.Page.EvaluateAsync("() => { Object.defineProperty(document, 'hidden', { value: true }); }");
+            await front.HideAsync();
             front = await CircuitPage.OpenAsync(first.Page.Context, new Uri(host.Url, WithToken));
         }
 
@@ -70,6 +70,9 @@ public sealed class OperatorPageTests(Chromium chromium)
         await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
         await Expect(page.Page.Locator(".verdict")).ToContainTextAsync("Token needed", Patient);
         Assert.DoesNotContain("node-", await page.Page.ContentAsync(), StringComparison.Ordinal);
+        await page.Page.Locator("#access input").FillAsync("wrong");
+        await page.Page.Keyboard.PressAsync("Enter");
+        await Expect(page.Said).ToContainTextAsync("The token is wrong", Patient);
 
         await page.Page.Locator("#access input").FillAsync(DashboardHost.Token);
         await page.Page.Keyboard.PressAsync("Enter");
@@ -141,6 +144,25 @@ public sealed class OperatorPageTests(Chromium chromium)
     }
 
     [ChromiumFact]
+    public async Task The_focus_stays_near_when_the_token_field_or_a_pressed_button_disappears()
+    {
+        await using var host = await DashboardHost.WithControlAsync();
+        host.Circuits.SetMembership(1, ["node-1", "node-2", "node-3", "node-4"]);
+        host.Circuits.ReportEvidence("node-4", EvidenceKind.Equivocation);
+        host.Circuits.AddPeer("node-2");
+        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
+
+        await page.Page.Locator("#access input").FillAsync(DashboardHost.Token);
+        await page.Page.Keyboard.PressAsync("Enter");
+        await Expect(page.Page.GetByText("Forget token")).ToBeFocusedAsync();
+        await page.PressAsync("node-2", "Force open");
+        await page.Button("node-2", "Force open anyway").PressAsync("Enter");
+        await Expect(page.Button("node-2", "Reset")).ToBeFocusedAsync();
+        await page.Button("node-4", "Release").PressAsync("Enter");
+        await Expect(page.Button("node-4", "Reset")).ToBeFocusedAsync();
+    }
+
+    [ChromiumFact]
     public async Task The_offer_to_force_a_circuit_open_anyway_ends_by_itself()
     {
         await using var host = await DashboardHost.WithControlAsync();
@@ -170,6 +192,7 @@ public sealed class OperatorPageTests(Chromium chromium)
         proxy.Dispose();
 
         var link = page.Card("node-2").Locator("a");
+        Assert.InRange((await link.BoundingBoxAsync())!.Height, 44, 88);
         var runbook = await page.Page.Context.RunAndWaitForPageAsync(() => link.ClickAsync());
 
         await Expect(runbook.Locator(":target ~ p", new() { HasText = "Press Reset" })).ToHaveCountAsync(1);

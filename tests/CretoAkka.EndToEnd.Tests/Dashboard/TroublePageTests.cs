@@ -164,8 +164,8 @@ public sealed class TroublePageTests(Chromium chromium)
         await using var host = await DashboardHost.StartAsync($"creto.dashboard.nodes = [\"{other.Addresses[0]}\"]");
         other.Open = "node-3 node-4";
         host.Circuits.AddPeer("node-2");
-        host.Circuits.ForceOpen("node-3");
-        host.Circuits.ForceOpen("node-4");
+        for (var i = 0; i < 10; i++)
+            host.Circuits.RecordFailure(i < 5 ? "node-3" : "node-4");
 
         await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
 

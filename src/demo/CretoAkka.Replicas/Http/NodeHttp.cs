@@ -10,6 +10,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Prometheus;
 
 namespace CretoAkka.Replicas.Http;
@@ -56,7 +57,12 @@ internal sealed class NodeHttp : IAsyncDisposable
             kestrel.AddServerHeader = false;
             kestrel.Listen(endpoint);
         });
-        builder.Services.AddRoutingCore();
+        builder.Services.AddRoutingCore().AddHealthChecks().AddAsyncCheck(
+            "replica",
+            async () => await HealthEndpoints.FindFaultAsync(node) is { } fault
+                ? HealthCheckResult.Unhealthy(fault)
+                : HealthCheckResult.Healthy(),
+            tags: ["ready"]);
         var app = builder.Build();
         app.UseRouting();
         KeyValueEndpoints.Map(app, node);
@@ -95,11 +101,13 @@ internal static class HealthEndpoints
     public static void Map(IEndpointRouteBuilder routes, ReplicaNode node)
     {
         routes.MapGet("/health/live", context => AnswerAsync(context, WhyNotLive(node), "live"));
-        routes.MapGet("/health/ready", async context => await AnswerAsync(
-            context,
-            WhyNotLive(node) ?? WhyNotReady(node) ?? await ReplicaReadiness.WhyNotAsync(node, node.System!),
-            "ready"));
+        routes.MapGet(
+            "/health/ready", async context => await AnswerAsync(context, await FindFaultAsync(node), "ready"));
     }
+
+    /// <summary>Null if the node is ready.</summary>
+    public static async Task<string?> FindFaultAsync(ReplicaNode node) =>
+        WhyNotLive(node) ?? WhyNotReady(node) ?? await ReplicaReadiness.WhyNotAsync(node, node.System!);
 
     /// <summary>Null if the node's actor system runs.</summary>
     internal static string? WhyNotLive(ReplicaNode node) =>

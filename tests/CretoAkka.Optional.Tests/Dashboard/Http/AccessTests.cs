@@ -74,9 +74,9 @@ public sealed class AccessTests
             ? group.AllowAnonymous()
             : group.RequireAuthorization());
 
-        using var stream = await EventReader.OpenAsync(host.Http, new Uri(host.Url, "/admin/api/circuits/stream"), null);
+        await using var stream = await EventReader.OpenAsync(host.Http, new(host.Url, "/admin/api/circuits/stream"));
 
-        Assert.Null((await stream.NextAsync("hello")).GetProperty("token").GetString());
+        Assert.Null((await stream.UntilAsync("hello")).GetProperty("token").GetString());
         Assert.Empty(_log);
     }
 
@@ -94,7 +94,8 @@ public sealed class AccessTests
 
         Assert.Equal(["Authorization"], leave.Headers.GetValues("Access-Control-Allow-Headers"));
         Assert.Equal("Bearer", $"{refusal.Headers.WwwAuthenticate}");
-        Assert.All([leave, refusal], one => Assert.Equal(isListed, one.Headers.Contains("Access-Control-Allow-Origin")));
+        Assert.All(
+            [leave, refusal], one => Assert.Equal(isListed, one.Headers.Contains("Access-Control-Allow-Origin")));
     }
 
     private Task<DashboardHost> StartAsync(string hocon, Action<IEndpointConventionBuilder>? convention = null) =>

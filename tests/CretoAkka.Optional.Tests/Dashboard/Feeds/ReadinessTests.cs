@@ -1,0 +1,74 @@
+using CretoAkka.Dashboard.Feeds;
+using CretoAkka.TestSupport.Dashboard;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Time.Testing;
+
+namespace CretoAkka.Dashboard.Tests.Feeds;
+
+/// <summary>The page follows the health checks of its host.</summary>
+public sealed class ReadinessTests
+{
+    private readonly FakeTimeProvider _time = new();
+
+    [Theory]
+    [InlineData("ready", HealthStatus.Unhealthy, "", "its health check \"log\" fails")]
+    [InlineData("ready", HealthStatus.Degraded, "", null)]
+    [InlineData("live", HealthStatus.Unhealthy, "", null)]
+    [InlineData("ready", HealthStatus.Unhealthy, "creto.quorum.members { node-1 = 1, node-2 = 1 }", null)]
+    public async Task A_node_with_a_quorum_is_not_ready_while_a_check_with_that_tag_is_unhealthy(
+        string tag, HealthStatus status, string hocon, string? fault)
+    {
+        await using var host = await DashboardHost.StartAsync(hocon, time: _time, services: services =>
+            services.AddHealthChecks().AddCheck("log", () => new(status, "a secret"), [tag]));
+        host.Circuits.ForceOpen("node-2", overrideBudget: true);
+
+        await using var stream = await host.StreamAsync();
+
+        Assert.Equal(fault, (await stream.UntilAsync("state")).GetProperty("notReady").GetString());
+    }
+
+    [Fact]
+    public async Task The_checks_run_at_most_every_two_seconds()
+    {
+        var runs = 0;
+        var readiness = Of(
+            _ => Task.FromResult(++runs == 1 ? HealthCheckResult.Unhealthy() : HealthCheckResult.Healthy()));
+
+        await readiness.RefreshAsync();
+        _time.Advance(Seconds(1.9));
+        await readiness.RefreshAsync();
+        Assert.NotNull(readiness.FindFault());
+
+        _time.Advance(Seconds(0.1));
+        await Await.ThatAsync(() => readiness.FindFault() is null, "the host is ready");
+        Assert.Equal(2, runs);
+    }
+
+    [Fact]
+    public async Task A_check_that_hangs_delays_a_reader_by_a_second_and_fails_after_five()
+    {
+        var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var readiness = Of(_ =>
+        {
+            started.TrySetResult();
+            return new TaskCompletionSource<HealthCheckResult>().Task;
+        });
+        var refresh = readiness.RefreshAsync();
+        await started.Task;
+
+        _time.Advance(Seconds(1));
+        await refresh;
+        Assert.Null(readiness.FindFault());
+
+        _time.Advance(Seconds(4));
+        await Await.ThatAsync(() => readiness.FindFault() == "its health checks do not answer", "the check has failed");
+    }
+
+    private Readiness Of(Func<CancellationToken, Task<HealthCheckResult>> check)
+    {
+        var services = new ServiceCollection().AddLogging();
+        services.AddHealthChecks().AddAsyncCheck("log", check, ["ready"]);
+        return new(services.BuildServiceProvider().GetRequiredService<HealthCheckService>(), _time);
+    }
+}
