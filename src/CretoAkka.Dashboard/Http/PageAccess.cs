@@ -42,12 +42,13 @@ internal static partial class PageAccess
         if (endpoint is null || !NeedsToken(endpoint) || services.GetService<ILoggerFactory>() is not { } logs)
             return;
         var path = endpoint.RoutePattern.RawText?.TrimStart('/');
-        WriteLink(logs.CreateLogger(Category), $"{OriginOf(services)}/{path}#token={Tokens.ForReading(settings)}");
+        var origin = OriginOf(services.GetService<IServer>()?.Features.Get<IServerAddressesFeature>()?.Addresses ?? []);
+        WriteLink(logs.CreateLogger(Category), $"{origin}/{path}#token={Tokens.ForReading(settings)}");
     }
 
-    private static string OriginOf(IServiceProvider services) =>
-        services.GetService<IServer>()?.Features.Get<IServerAddressesFeature>()?.Addresses
-            .Select(BindingAddress.Parse)
+    /// <summary>Returns the first of a server's addresses that a browser can open, or an empty text.</summary>
+    public static string OriginOf(IEnumerable<string> addresses) =>
+        addresses.Select(BindingAddress.Parse)
             .Where(address => !address.IsUnixPipe && !address.IsNamedPipe)
             .Select(address => FormattableString.Invariant($"{address.Scheme}://{HostOf(address)}:{address.Port}"))
             .FirstOrDefault() ?? "";

@@ -36,6 +36,19 @@ public sealed class FlappingTests : IDisposable
     }
 
     [Fact]
+    public void A_closed_circuit_that_flaps_is_trouble_until_it_is_reset()
+    {
+        Fail(times: 4);
+        _timeline.Sample(_circuits.GetPeers());
+        Assert.Equal("CircuitFlapping", Alert());
+
+        _circuits.Reset("node-2");
+        Assert.Null(Alert());
+
+        string? Alert() => Troubles.Of(_circuits.FindPeer("node-2")!, null, false, null, _timeline, "")?.Alert;
+    }
+
+    [Fact]
     public void A_reset_ends_the_flapping_even_if_nobody_reads_the_page()
     {
         Fail(times: 4);

@@ -29,6 +29,28 @@ public sealed class ReadinessTests
     }
 
     [Fact]
+    public async Task The_first_reader_waits_for_the_checks()
+    {
+        var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var result = new TaskCompletionSource<HealthCheckResult>();
+        await using var host = await DashboardHost.StartAsync(time: _time, services: services =>
+            services.AddHealthChecks().AddAsyncCheck("log", Check, ["ready"]));
+        var reading = host.Http.GetStringAsync("/api/circuits");
+        await started.Task;
+        await host.Http.GetStringAsync("/circuits"); // Gives an answer that did not wait the time to leave.
+
+        result.SetResult(HealthCheckResult.Unhealthy());
+
+        Assert.Contains("its health check", await reading, StringComparison.Ordinal);
+
+        Task<HealthCheckResult> Check()
+        {
+            started.SetResult();
+            return result.Task;
+        }
+    }
+
+    [Fact]
     public async Task The_checks_run_at_most_every_two_seconds()
     {
         var runs = 0;

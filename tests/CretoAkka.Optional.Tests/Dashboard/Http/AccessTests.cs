@@ -1,7 +1,10 @@
 using System.Collections.Concurrent;
 using System.Net;
+using CretoAkka.Configuration;
+using CretoAkka.Dashboard.Http;
 using CretoAkka.TestSupport.Dashboard;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -97,6 +100,55 @@ public sealed class AccessTests
         Assert.All(
             [leave, refusal], one => Assert.Equal(isListed, one.Headers.Contains("Access-Control-Allow-Origin")));
     }
+
+    [Fact]
+    public async Task A_reader_with_the_configured_token_is_told_the_one_for_the_other_nodes()
+    {
+        await using var host = await StartAsync(Control);
+        host.Http.DefaultRequestHeaders.Authorization = new("Bearer", DashboardHost.Token);
+
+        await using var stream = await EventReader.OpenAsync(host.Http, new(host.Url, "/admin/api/circuits/stream"));
+
+        Assert.Equal(LoggedToken, (await stream.UntilAsync("hello")).GetProperty("token").GetString());
+    }
+
+    [Fact]
+    public async Task An_instance_with_a_token_of_its_own_is_read_with_that_token_or_with_the_link()
+    {
+        const string Own = "the-token-of-the-instance";
+        await using var host = await StartAsync($"creto.instances.bulk.dashboard.token = {Own}");
+        PeerCircuits.Get(host.System, "bulk");
+
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(host, "/admin/api/circuits?instance=bulk", Own));
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(host, "/admin/api/circuits?instance=bulk", LoggedToken));
+        Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(host, "/admin/api/circuits", Own));
+    }
+
+    [Fact]
+    public void Without_a_configured_token_neither_an_empty_one_nor_its_derivation_is_accepted()
+    {
+        var request = new DefaultHttpContext().Request;
+
+        foreach (var token in (string[])["", Tokens.ForReading("")])
+        {
+            request.Headers.Authorization = $"Bearer {token}";
+            Assert.False(PageAccess.Allows(request.HttpContext, DashboardSettings.ReadOnly));
+        }
+    }
+
+    [Theory]
+    [InlineData("read-and-command-with-this")]
+    [InlineData("a-token-of-thirty-seven-characters-xx")]
+    public void A_configured_token_that_resembles_one_for_reading_is_not_sent_as_it_is(string token) =>
+        Assert.NotEqual(token, Tokens.ForReading(token));
+
+    [Theory]
+    [InlineData("http://0.0.0.0:8080", "http://localhost:8080")]
+    [InlineData("https://[::]:443 http://127.0.0.1:1", "https://localhost:443")]
+    [InlineData("http://unix:/tmp/page.sock http://pipe:/page http://[::1]:1", "http://[::1]:1")]
+    [InlineData("http://unix:/tmp/page.sock", "")]
+    public void The_link_has_an_address_that_a_browser_can_open(string addresses, string origin) =>
+        Assert.Equal(origin, PageAccess.OriginOf(addresses.Split(' ')));
 
     private Task<DashboardHost> StartAsync(string hocon, Action<IEndpointConventionBuilder>? convention = null) =>
         DashboardHost.StartAsync(
