@@ -75,7 +75,7 @@ public sealed class ChangingMembersTests : IDisposable
     }
 
     [Theory]
-    [InlineData("Tell", 49)]
+    [InlineData("Tell", 64)]
     [InlineData("SendAsync", Chunks)]
     [InlineData("Ask", Chunks)]
     public void A_large_snapshot_survives_a_hang_only_if_its_sender_waits(string method, int arrived)
