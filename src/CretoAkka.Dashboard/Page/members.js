@@ -30,6 +30,8 @@ export function membersOf(rows) {
   const hubs = [own.name, ...witnesses].filter((hub) => reached.has(hub));
   const available = hubs.map(around).sort((a, b) => weigh(b) - weigh(a))[0];
   if (!available) return null;
+  // A member that is no peer has no name here, and counts if the node counts it.
+  const unnamed = quorum.reached - (quorum.weight ?? 0) - circuits.filter(isReached).reduce((n, c) => n + c.weight, 0);
   const others = Object.groupBy(members.filter((member) => !available.includes(member)),
     (member) => (live.get(member)?.notReady ? "notReady" : reached.has(member) ? "cutOff" : "missing"));
   return {
@@ -37,7 +39,7 @@ export function membersOf(rows) {
     quorum: quorum.quorum,
     weights,
     available,
-    weight: quorum.total - weigh(members) + weigh(available), // As on the node, a member that is no peer counts.
+    weight: weigh(available) + Math.max(0, Math.min(unnamed, quorum.total - weigh(members))),
     others,
     isOwnView: reached.has(own.name) && members.every((m) => available.includes(m) === reaches(own.name, m)),
   };

@@ -26,7 +26,10 @@ public sealed class VerdictTests(Chromium chromium)
             const state = (a) => (kind[a] === "down" ? { running: false, circuits: [] } : {
               running: true,
               notReady: kind[a] === "unready" ? "it recovers" : null,
-              quorum: { total, quorum, weight: weight(a) },
+              quorum: {
+                total, quorum, weight: weight(a),
+                reached: nodes.filter((b) => a === b || reaches(a, b)).reduce((all, b) => all + weight(b), 0),
+              },
               circuits: nodes.filter((b) => b !== a)
                 .map((b) => ({ peer: `n${b}`, weight: weight(b), reach: reaches(a, b) ? "Reached" : "CutOff" })),
             });

@@ -145,8 +145,8 @@ public sealed class AccessTests
     [Theory]
     [InlineData("http://0.0.0.0:8080", "http://localhost:8080")]
     [InlineData("https://[::]:443 http://127.0.0.1:1", "https://localhost:443")]
-    [InlineData("http://unix:/tmp/page.sock http://pipe:/page http://[::1]:1", "http://[::1]:1")]
-    [InlineData("http://unix:/tmp/page.sock", "")]
+    [InlineData("http://unix:/page.sock http://pipe:/page http://[::1]:1", "http://[::1]:1")]
+    [InlineData("http://unix:/page.sock", "")]
     public void The_link_has_an_address_that_a_browser_can_open(string addresses, string origin) =>
         Assert.Equal(origin, PageAccess.OriginOf(addresses.Split(' ')));
 
