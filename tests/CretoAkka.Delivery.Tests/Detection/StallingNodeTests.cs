@@ -66,7 +66,7 @@ public sealed class StallingNodeTests : CallingNode
         SpendExcuse(hocon: "");
         var answer = new TaskCompletionSource<int>();
         var options = new CallOptions { ClassifyResult = _ => judged };
-        var call = A.Circuits.ExecuteAsync("b", _ => answer.Task, options: options).AsTask();
+        var call = A.Circuits.ExecuteAsync("b", _ => answer.Task, options: options);
         Stall();
 
         using var timer = A.Time.CreateTimer(_ => answer.SetResult(1), null, Seconds(0.01), Timeout.InfiniteTimeSpan);

@@ -58,7 +58,7 @@ public sealed class FixedTimeoutTests : CallingNode
             A.Circuits.RecordFailure("b");
         Pass(30);
 
-        Task[] probes = [Begin(3590).AsTask(), Begin(3590).AsTask()];
+        ValueTask<int>[] probes = [Begin(3590), Begin(3590)];
         Pass(3591);
 
         Assert.All(probes, probe => Assert.True(probe.IsCompletedSuccessfully));

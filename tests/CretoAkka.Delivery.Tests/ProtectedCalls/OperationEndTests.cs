@@ -37,7 +37,7 @@ public sealed class OperationEndTests : CallingNode
     public void The_log_warns_once_when_operations_have_ignored_their_tokens_for_five_seconds(
         Token use, int? cancelAfter, int warnsAfter)
     {
-        Task[] calls = [Begin(use, cancelAfter).AsTask(), Begin(use, cancelAfter).AsTask()];
+        ValueTask<object>[] calls = [Begin(use, cancelAfter), Begin(use, cancelAfter)];
 
         Pass(warnsAfter - 0.1);
         Assert.Empty(A.Warnings);
