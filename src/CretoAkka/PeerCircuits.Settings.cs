@@ -138,7 +138,7 @@ public sealed partial class PeerCircuits
             || (before.Members.IsEmpty && after.Members.IsEmpty))
             return null;
         if (after.Members.IsEmpty)
-            throw Refuse(MembersReader.Path, "none", "members, because this node started with some");
+            throw Refuse(CretoKeys.Members, "none", "members, because this node started with some");
         var membership = new Membership(
             after.Epoch, _node.Name, after.Members.ToDictionary(m => m.Key.Value, m => m.Value), after.FaultModel);
         var epoch = _budget.Now.Membership is { IsFromCluster: false } declared ? declared.Epoch : -1;

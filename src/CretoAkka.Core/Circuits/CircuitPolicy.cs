@@ -10,25 +10,31 @@ public sealed record CircuitPolicy
     /// The number of consecutive failures that opens a closed circuit. Failures of calls and failures of the session
     /// are counted separately. At least 1.
     /// </summary>
+    [Setting("failure-threshold")]
     public int FailureThreshold { get; init; } = 5;
 
     /// <summary>How long a circuit stays open before it becomes half-open. Longer than zero.</summary>
+    [Setting("timeout")]
     public TimeSpan OpenTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
     /// The number of probes (trial calls or pings) that a half-open circuit admits at the same time. At least 1.
     /// </summary>
+    [Setting("half-open-max-calls")]
     public int HalfOpenMaxCalls { get; init; } = 3;
 
     /// <summary>The number of successes that closes a half-open circuit. At least 1.</summary>
+    [Setting("success-threshold")]
     public int SuccessThreshold { get; init; } = 2;
 
     /// <summary>How the open period grows when the circuit opens repeatedly. By default it does not grow.</summary>
+    [Section("backoff")]
     public BackoffPolicy Backoff { get; init; } = BackoffPolicy.None;
 
     /// <summary>
     /// The mode in which a circuit starts, and to which it returns after a forced mode: Automatic, ObserveOnly or Off.
     /// </summary>
+    [Setting("mode", Words = ["automatic", "observe-only", "off"])]
     public CircuitMode Mode { get; init; } = CircuitMode.Automatic;
 }
 
@@ -41,13 +47,20 @@ public sealed record CircuitPolicy
 /// The upper limit of the open period. A limit below the circuit's <c>OpenTimeout</c> is raised to that timeout.
 /// </param>
 /// <param name="Jitter">The largest fraction of a period that is subtracted at random. From 0 to less than 1.</param>
-public sealed record BackoffPolicy(double Factor, TimeSpan Maximum, double Jitter)
+public sealed record BackoffPolicy(
+    [property: Setting("factor", 1, 100)] double Factor,
+    TimeSpan Maximum,
+    [property: Setting("jitter", 0, 1, BelowMax = true)] double Jitter)
 {
     /// <summary>No back-off: every open period is as long as the first.</summary>
     public static readonly BackoffPolicy None = new(1, TimeSpan.MaxValue, 0);
 
     /// <summary>Whether the open period grows when the circuit opens repeatedly.</summary>
     public bool Grows => Factor > 1;
+
+    // If the period does not grow, the maximum has no effect, and settings built in code may leave it unlimited.
+    [Setting("max")]
+    private TimeSpan MaxSetting { get => Grows ? Maximum : TimeSpan.FromDays(1); init => Maximum = value; }
 
     /// <summary>
     /// Returns the length of an open period: <c>basePeriod x Factor^exponent</c>, limited to <see cref="Maximum"/>,

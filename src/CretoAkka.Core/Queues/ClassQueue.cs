@@ -3,9 +3,7 @@ namespace CretoAkka.Core.Queues;
 /// <summary>The waiting and in-flight messages of one class for one peer.</summary>
 internal sealed class ClassQueue<TItem>(
     QueuePolicy policy,
-    OutboundPolicy outbound,
     LaneTable<TItem> lanes,
-    StepCount steps,
     Action<Pending<TItem>, PendingOutcome>? whenEnded = null)
 {
     // The waiting simple messages (Pending.IsSimple). Their sending order is also their expiry order, so one list is
@@ -14,13 +12,13 @@ internal sealed class ClassQueue<TItem>(
 
     // Every other waiting message is stored twice: in sending order in one of the next four chains, and in expiry
     // order in _due. The two orders can differ, for example when a newer version takes the position of an older one.
-    private readonly SortedChain<Pending<TItem>> _keyed = new(steps);
-    private readonly SortedChain<Pending<TItem>> _unkeyed = new(steps);
-    private readonly SortedChain<Pending<TItem>> _reserved = new(steps);
-    private readonly SortedChain<Pending<TItem>> _relayed = new(steps);
-    private readonly DueOrder<TItem> _due = new(steps);
+    private readonly SortedChain<Pending<TItem>> _keyed = new();
+    private readonly SortedChain<Pending<TItem>> _unkeyed = new();
+    private readonly SortedChain<Pending<TItem>> _reserved = new();
+    private readonly SortedChain<Pending<TItem>> _relayed = new();
+    private readonly DueOrder<TItem> _due = new();
     private readonly PendingList<TItem> _inFlight = new();
-    private readonly KeyVersionTable<TItem> _keys = new(steps);
+    private readonly KeyVersionTable<TItem> _keys = new();
     private ReplyIndex<TItem>? _replies;
     private Queue<Pending<TItem>>? _excessKeyed; // Computed once a recent message was to be dropped.
     private MailboxHold _hold;
@@ -48,10 +46,10 @@ internal sealed class ClassQueue<TItem>(
     public long Bytes => _bytes;
 
     /// <summary>The bytes of the waiting messages, plus a fixed overhead for each.</summary>
-    public long Footprint => _bytes + ((long)Waiting * outbound.MessageOverhead);
+    public long Footprint => _bytes + ((long)Waiting * policy.MessageOverhead);
 
     /// <summary>The part of <see cref="Footprint"/> that belongs to reserved messages.</summary>
-    public long ReservedFootprint => _reservedBytes + ((long)_reserved.Count * outbound.MessageOverhead);
+    public long ReservedFootprint => _reservedBytes + ((long)_reserved.Count * policy.MessageOverhead);
 
     /// <summary>The number of waiting messages that may be dropped.</summary>
     public int Droppable => Waiting - _reserved.Count;
@@ -122,7 +120,7 @@ internal sealed class ClassQueue<TItem>(
             yield return link.Value;
     }
 
-    public bool Fits(int bytes) => bytes <= (outbound.MaxMessageBytes ?? policy.MaxBytes);
+    public bool Fits(int bytes) => bytes <= (policy.MaxMessageBytes ?? policy.MaxBytes);
 
     /// <summary>Accepts a new message. If the queue is full, the oldest messages are dropped to make room.</summary>
     public void Accept(Pending<TItem> message, TimeSpan now, ref List<Ended<TItem>>? ended)
@@ -254,7 +252,6 @@ internal sealed class ClassQueue<TItem>(
         for (var next = _inFlight.First; next is { } message;)
         {
             next = message.Next;
-            steps.Value++;
             if (IsExpired(message, now))
                 End(message, PendingOutcome.Expired, ref ended);
         }
@@ -311,7 +308,7 @@ internal sealed class ClassQueue<TItem>(
     /// </summary>
     public void UpdateBusy()
     {
-        var threshold = _isBusy ? outbound.CalmBelow : outbound.BusyAbove;
+        var threshold = _isBusy ? QueuePolicy.CalmBelow : QueuePolicy.BusyAbove;
         _isBusy = Waiting > threshold * policy.MaxCount || Footprint > threshold * policy.MaxBytes;
     }
 
@@ -347,7 +344,7 @@ internal sealed class ClassQueue<TItem>(
     {
         Queue<Pending<TItem>> fitting = [], excess = [];
         var bytes = 0L;
-        for (var link = _keyed.First; link is not null; link = link.Next, steps.Value++)
+        for (var link = _keyed.First; link is not null; link = link.Next)
         {
             if (link.Value.EnqueuedAt >= time)
                 continue;
@@ -400,7 +397,7 @@ internal sealed class ClassQueue<TItem>(
         if (message.Reply == ReplyKind.None)
             return;
         if (isWaiting)
-            (_replies ??= new(steps)).Add(message);
+            (_replies ??= new()).Add(message);
         else
             _replies!.Remove(message);
     }
@@ -409,7 +406,6 @@ internal sealed class ClassQueue<TItem>(
     {
         _simple.AddAfter(_simple.Last, message);
         Count(message, isWaiting: true);
-        steps.Value++;
     }
 
     // Inserts a message at its own position. If an older version of its key is waiting, the message supersedes that
@@ -464,7 +460,6 @@ internal sealed class ClassQueue<TItem>(
         if (message.IsSimple)
         {
             _simple.Remove(message);
-            steps.Value++;
             return;
         }
         message.InOrder!.Chain!.Remove(message.InOrder);
@@ -478,7 +473,6 @@ internal sealed class ClassQueue<TItem>(
     {
         _inFlight.Remove(message);
         message.Key?.RemoveInFlight(message);
-        steps.Value++;
     }
 
     private void Finish(Pending<TItem> message, PendingOutcome outcome, ref List<Ended<TItem>>? ended)
@@ -498,7 +492,6 @@ internal sealed class ClassQueue<TItem>(
         _ledger = _ledger.Count(outcome);
         if (outcome == PendingOutcome.Expired && message.Label.IsReserved && message.ExpiresAt != message.DueAt)
             AgedOut++;
-        steps.Value++;
         whenEnded?.Invoke(message, outcome);
     }
 }
@@ -507,7 +500,7 @@ internal sealed class ClassQueue<TItem>(
 /// <param name="Waiting">The number of messages that wait.</param>
 /// <param name="WaitingBytes">The number of bytes that wait.</param>
 /// <param name="InFlight">The number of messages that were taken out to be sent and have not ended.</param>
-/// <param name="IsBusy">Whether senders should slow down, see <see cref="OutboundPolicy.BusyAbove"/>.</param>
+/// <param name="IsBusy">Whether senders should slow down, see <see cref="QueuePolicy.BusyAbove"/>.</param>
 /// <param name="Ledger">The counts of all messages so far, by outcome.</param>
 public readonly record struct ClassStats(
     int Waiting, long WaitingBytes, int InFlight, bool IsBusy, PendingLedger Ledger);
@@ -522,10 +515,10 @@ public readonly record struct ClassStats(
 /// intrusive linked list, which allocates nothing. A message that has its own expiry time or is requeued may belong in
 /// the middle of that list, and goes into a separate sorted chain instead.
 /// </remarks>
-internal sealed class DueOrder<TItem>(StepCount steps)
+internal sealed class DueOrder<TItem>
 {
     private readonly PendingList<TItem> _inOrder = new();
-    private readonly SortedChain<Pending<TItem>> _outOfOrder = new(steps);
+    private readonly SortedChain<Pending<TItem>> _outOfOrder = new();
 
     /// <summary>The message that expires first, or null if no message is waiting.</summary>
     public Pending<TItem>? First => FirstToExpire(_inOrder.First, _outOfOrder.First?.Value);
@@ -538,7 +531,6 @@ internal sealed class DueOrder<TItem>(StepCount steps)
     public void Add(Pending<TItem> message)
     {
         var rank = RankOf(message);
-        steps.Value++;
         if (_inOrder.Last is not { } last || RankOf(last) < rank)
             _inOrder.AddAfter(_inOrder.Last, message);
         else if (rank < RankOf(_inOrder.First!))
@@ -549,7 +541,6 @@ internal sealed class DueOrder<TItem>(StepCount steps)
 
     public void Remove(Pending<TItem> message)
     {
-        steps.Value++;
         if (message.InDue is { } link)
             _outOfOrder.Remove(link);
         else

@@ -3,19 +3,15 @@ namespace CretoAkka.Core.Queues;
 /// <summary>
 /// Tracks the versions of each key of one message class, as long as a message with that key is waiting or in flight.
 /// </summary>
-internal sealed class KeyVersionTable<TItem>(StepCount steps)
+internal sealed class KeyVersionTable<TItem>
 {
     private readonly Dictionary<string, KeyVersions<TItem>> _keys = new(StringComparer.Ordinal);
 
-    public bool IsSuperseded(Pending<TItem> message)
-    {
-        steps.Value++;
-        return message.Label.Key is { } key && _keys.TryGetValue(key, out var known) && known.IsSuperseded(message);
-    }
+    public bool IsSuperseded(Pending<TItem> message) =>
+        message.Label.Key is { } key && _keys.TryGetValue(key, out var known) && known.IsSuperseded(message);
 
     public KeyVersions<TItem> Of(string key)
     {
-        steps.Value++;
         if (!_keys.TryGetValue(key, out var versions))
             _keys.Add(key, versions = new KeyVersions<TItem>(key));
         return versions;

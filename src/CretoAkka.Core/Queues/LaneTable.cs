@@ -4,7 +4,7 @@ namespace CretoAkka.Core.Queues;
 /// The lanes of a queue. A lane is a named group of messages that share a watermark: the instance number up to which
 /// the messages are obsolete. Lanes are added on first use, up to a limit.
 /// </summary>
-internal sealed class LaneTable<TItem>(int maxLanes, StepCount steps)
+internal sealed class LaneTable<TItem>(int maxLanes)
 {
     private readonly Dictionary<string, Lane<TItem>> _lanes = new(StringComparer.Ordinal);
 
@@ -17,7 +17,6 @@ internal sealed class LaneTable<TItem>(int maxLanes, StepCount steps)
     /// </summary>
     public Lane<TItem>? Find(string? name)
     {
-        steps.Value++;
         if (name is null)
             return null;
         if (_lanes.TryGetValue(name, out var lane))
@@ -27,7 +26,7 @@ internal sealed class LaneTable<TItem>(int maxLanes, StepCount steps)
             Refused++;
             return null;
         }
-        _lanes.Add(name, lane = new Lane<TItem>(steps));
+        _lanes.Add(name, lane = new Lane<TItem>());
         return lane;
     }
 
@@ -40,7 +39,6 @@ internal sealed class LaneTable<TItem>(int maxLanes, StepCount steps)
         Pending<TItem>? lowest = null;
         foreach (var lane in _lanes.Values)
         {
-            steps.Value++;
             if (lane.Lowest(of) is { } first && (lowest is null || RankOf(first) < RankOf(lowest)))
                 lowest = first;
         }
@@ -53,12 +51,12 @@ internal sealed class LaneTable<TItem>(int maxLanes, StepCount steps)
 /// <summary>
 /// The waiting messages of one lane, ordered by instance within each class, and the lane's watermark.
 /// </summary>
-internal sealed class Lane<TItem>(StepCount steps)
+internal sealed class Lane<TItem>
 {
     private static readonly int Classes = Enum.GetValues<MessageClass>().Length;
 
     private readonly SortedChain<Pending<TItem>>[] _waiting =
-        [.. Enumerable.Range(0, Classes).Select(_ => new SortedChain<Pending<TItem>>(steps))];
+        [.. Enumerable.Range(0, Classes).Select(_ => new SortedChain<Pending<TItem>>())];
 
     private (long Instance, long Accepted) _watermark;
 

@@ -1,10 +1,10 @@
 namespace CretoAkka.Core.Queues;
 
 /// <summary>The replies among the waiting messages of one class, in their sending order. Not thread-safe.</summary>
-internal sealed class ReplyIndex<TItem>(StepCount steps)
+internal sealed class ReplyIndex<TItem>
 {
-    private readonly SortedChain<Pending<TItem>> _toAsks = new(steps);
-    private readonly SortedChain<Pending<TItem>> _toActors = new(steps);
+    private readonly SortedChain<Pending<TItem>> _toAsks = new();
+    private readonly SortedChain<Pending<TItem>> _toActors = new();
 
     public Pending<TItem>? FirstToAsk => _toAsks.First?.Value;
 

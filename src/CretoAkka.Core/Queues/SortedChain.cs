@@ -10,7 +10,7 @@ namespace CretoAkka.Core.Queues;
 /// pays that cost only for the few out-of-order insertions. An appended link is added to the treap only when a link of
 /// higher rank is later inserted out of order, so a chain that is used as a plain queue builds no tree.
 /// </remarks>
-internal sealed class SortedChain<TValue>(StepCount steps)
+internal sealed class SortedChain<TValue>
 {
     private Link? _root;
     private ulong _added;
@@ -33,7 +33,6 @@ internal sealed class SortedChain<TValue>(StepCount steps)
     {
         (link.Rank, link.Chain) = (rank, this);
         Count++;
-        steps.Value++;
         if (Last is null || Last.Rank < rank)
         {
             LinkBetween(Last, link, null);
@@ -70,14 +69,13 @@ internal sealed class SortedChain<TValue>(StepCount steps)
             link.Next.Previous = link.Previous;
         (link.Previous, link.Next, link.Parent, link.Chain) = (null, null, null, null);
         Count--;
-        steps.Value++;
     }
 
     private Link ParentFor(Rank rank)
     {
         var at = _root!;
-        for (; (rank < at.Rank ? at.Left : at.Right) is { } below; at = below)
-            steps.Value++;
+        while ((rank < at.Rank ? at.Left : at.Right) is { } below)
+            at = below;
         return at;
     }
 
@@ -92,7 +90,6 @@ internal sealed class SortedChain<TValue>(StepCount steps)
             parent.Left = link;
         else
             parent.Right = link;
-        steps.Value++;
         while (link.Parent?.Priority < link.Priority)
             RotateUp(link);
     }
@@ -124,7 +121,6 @@ internal sealed class SortedChain<TValue>(StepCount steps)
         if (between is not null)
             between.Parent = parent;
         parent.Parent = link;
-        steps.Value++;
     }
 
     private void Replace(Link link, Link? by)
@@ -180,12 +176,4 @@ internal readonly record struct Rank(long Major, long Minor)
         left.Major < right.Major || (left.Major == right.Major && left.Minor < right.Minor);
 
     public static bool operator >(Rank left, Rank right) => right < left;
-}
-
-/// <summary>
-/// Counts the links that were followed, rotated or compared. This measures cost independently of the machine.
-/// </summary>
-internal sealed class StepCount
-{
-    public long Value { get; set; }
 }

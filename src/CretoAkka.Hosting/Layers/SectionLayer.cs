@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using CretoAkka.Configuration;
 using CretoAkka.Configuration.Hocon;
 using CretoAkka.Configuration.Keys;
+using CretoAkka.Configuration.Values;
 
 namespace CretoAkka.Hosting.Layers;
 
@@ -119,20 +120,17 @@ internal sealed partial class SectionLayer
             : null;
     }
 
-    private static SettingKey? KeyAt(string path) =>
-        CretoKeys.All.Concat<SettingKey>(PeerKeys.Own).FirstOrDefault(known => known.Path == path);
-
     // .NET writes True, ObserveOnly and 00:00:12 where HOCON has true, observe-only and 12s. The value of a text
     // setting, such as the name of a node, is not converted.
     private static string ToHocon(string path, string value)
     {
-        var key = KeyAt(path);
-        if (key is null || key.CanRead(value))
+        var kind = (CretoKeys.OfNode.Find(path) ?? CretoKeys.OfPeer.Find(path))?.Kind;
+        if (kind is null || kind.TryRead(value, out _, out _))
             return value;
         var converted = value.Contains(':', StringComparison.Ordinal)
             && TimeSpan.TryParse(value, CultureInfo.InvariantCulture, out var time)
-                ? Ranges.Time.Write(time)
+                ? new Duration(TimeSpan.Zero).Write(time)
                 : Key.Of(value);
-        return key.CanRead(converted) ? converted : value;
+        return kind.TryRead(converted, out _, out _) ? converted : value;
     }
 }

@@ -33,7 +33,7 @@ internal static class MessageNames
                 table = table.With(type);
             else
                 throw new CretoConfigurationException(ConfigurationProblem.OfValue(
-                    ConfigurationOrigin.Unknown, $"{CretoKeys.Root}.{CretoKeys.Messages.Path}", name,
+                    ConfigurationOrigin.Unknown, $"{CretoKeys.Root}.session.messages", name,
                     "the name of an assembly of this program, or the full name of a type whose assembly has the"
                     + " first part of that name"));
         }

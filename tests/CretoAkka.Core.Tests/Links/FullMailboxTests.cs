@@ -97,7 +97,7 @@ public sealed class FullMailboxTests : LinkWorld
     [Fact]
     public void A_pause_of_the_hold_does_not_hide_the_age_of_a_message()
     {
-        var queue = new OutboundQueue<string>(OutboundPolicy.Default) { IsHolding = true };
+        var queue = new OutboundQueue<string>(QueuePolicy.Default) { IsHolding = true };
         queue.Enqueue("version 0", 10, Keyed, TimeSpan.Zero);
         queue.Enqueue("old", 10, new MessageLabel { IsReserved = true }, TimeSpan.Zero);
         queue.Enqueue("version 1", 10, Keyed with { Version = 1 }, 200 * T);

@@ -38,7 +38,7 @@ public class OutboundClassTests : OutboundQueueFixture
     [Fact]
     public void A_message_of_the_same_size_is_accepted_in_every_class()
     {
-        var queue = new OutboundQueue<string>(OutboundPolicy.Default);
+        var queue = new OutboundQueue<string>(QueuePolicy.Default);
         foreach (var of in Enum.GetValues<MessageClass>())
             Assert.False(queue.Enqueue("large", 100 * 1024, new() { Class = of }, TimeSpan.Zero).IsTooLarge);
     }

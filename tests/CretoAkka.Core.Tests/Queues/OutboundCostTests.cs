@@ -4,105 +4,89 @@ using CretoAkka.Core.Queues;
 
 namespace CretoAkka.Core.Tests.Queues;
 
-/// <summary>Measures operations in steps and allocated bytes, which are the same on every machine.</summary>
+/// <summary>
+/// The cost of the queue. It is so long here that an operation which scans it makes a test run for many minutes, instead
+/// of a fraction of a second.
+/// </summary>
 [Trait("Rule", "queues")]
 public class OutboundCostTests
 {
-    private const int Many = 16_000;
+    private const int Many = 200_000;
 
     private static readonly QueuePolicy Large = new(Many, long.MaxValue, TimeSpan.FromHours(1), 3);
 
-    private readonly OutboundQueue<int> _queue =
-        new(new OutboundPolicy { Critical = Large, Normal = Large, Bulk = Large });
+    private readonly OutboundQueue<int> _queue = new(Large);
 
     [Fact]
-    public void Messages_in_order_cost_the_same_regardless_of_the_queue_length()
+    public void Messages_in_order_pass_through_a_long_queue()
     {
-        Fill(i => InOrder(i));
-        var steps = _queue.Steps;
+        Fill(InOrder);
         for (var i = 0; i < Many; i++)
         {
             Assert.True(_queue.TryDequeue(out var message));
             _queue.End(message, PendingOutcome.Delivered);
             Add(Many + i, InOrder(Many + i));
         }
-        Assert.InRange((_queue.Steps - steps) / (double)Many, 1, 30);
+        Assert.Equal((Many, Many), (_queue.Ledger.Delivered, _queue.Head!.Item));
     }
 
-    [Fact]
-    public void Superseding_recent_messages_beyond_the_count_limit_costs_the_same_too()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Every_message_of_a_long_queue_is_superseded_also_beyond_the_count_limit(bool isBeyond)
     {
-        _queue.Limit(QueueBounds.BytesAndCount, default, new(default, QueueBounds.None));
-        Fill(i => InOrder(i));
-        Add(Many, new() { Key = "one too many" });
-        var steps = _queue.Steps;
+        if (isBeyond)
+            _queue.Limit(QueueBounds.BytesAndCount, default, new(default, QueueBounds.None));
+        Fill(InOrder);
+        if (isBeyond)
+            Add(Many, new() { Key = "one too many" });
         for (var i = 0; i < Many; i++)
             Add(i, InOrder(i) with { Version = 1 });
-        Assert.InRange((_queue.Steps - steps) / (double)Many, 1, 14);
-        Assert.Equal(0, _queue.Ledger.Overflowed);
+        Assert.Equal((Many, 0), (_queue.Ledger.Superseded, _queue.Ledger.Overflowed));
     }
 
     [Fact]
-    public void Superseding_costs_the_same_regardless_of_the_queue_length()
+    public void A_long_queue_that_is_full_drops_one_message_for_each_new_one()
     {
-        Fill(i => InOrder(i));
-        var steps = _queue.Steps;
-        for (var i = 0; i < Many; i++)
-            Add(i, InOrder(i) with { Version = 1 });
-        Assert.InRange((_queue.Steps - steps) / (double)Many, 1, 14);
-        Assert.Equal(Many, _queue.Ledger.Superseded);
-    }
-
-    [Fact]
-    public void Adding_to_a_full_class_costs_no_more_than_adding_to_a_class_with_room()
-    {
-        Fill(i => InLane(i));
-        var steps = _queue.Steps;
+        Fill(InLane);
         for (var i = 0; i < Many; i++)
             Add(Many + i, InLane(Many + i));
-        Assert.InRange((_queue.Steps - steps) / (double)Many, 1, 30);
         Assert.Equal(Many, _queue.Ledger.Overflowed);
     }
 
-    [Theory]
-    [InlineData(1)]
-    [InlineData(100)]
-    [InlineData(Many)]
-    public void The_cost_of_a_watermark_is_proportional_to_the_messages_it_purges(int purged)
+    [Fact]
+    public void Watermarks_purge_a_long_queue_one_message_at_a_time()
     {
-        Fill(i => Scattered(i));
-        var steps = _queue.Steps;
-        Assert.Equal(purged, _queue.AdvanceWatermark("slot", purged - 1).Count);
-        Assert.InRange((_queue.Steps - steps) / (double)purged, 1, 20);
+        Fill(Scattered);
+        for (var i = 0; i < Many; i++)
+            Assert.Single(_queue.AdvanceWatermark("slot", i));
     }
 
-    [Theory]
-    [InlineData(1)]
-    [InlineData(100)]
-    public void The_cost_of_a_rate_limited_send_is_proportional_to_the_messages_it_takes(int taken)
+    [Fact]
+    public void Rate_limited_sends_take_a_long_queue_in_the_order_of_its_instances()
     {
         Fill(i => Scattered(i) with { Key = $"{i}" });
-        var steps = _queue.Steps;
-        Assert.Equal(Enumerable.Range(0, taken).Select(n => (long)n),
-            _queue.DequeueRateLimited(taken).Select(m => m.Label.Instance));
-        Assert.InRange((_queue.Steps - steps) / (double)taken, 1, 20);
+        for (var i = 0; i < Many; i++)
+            Assert.Equal(i, Assert.Single(_queue.DequeueRateLimited(1)).Label.Instance);
     }
 
     [Fact]
-    public void Messages_in_random_order_cost_logarithmic_time()
+    public void A_long_queue_with_random_expiries_expires_in_their_order()
     {
-        Fill(i => Scattered(i) with { ExpiresAt = TimeSpan.FromSeconds(i * 7919 % Many % 3000) });
-        Assert.InRange(_queue.Steps / (double)Many, 1, 5 * Math.Log2(Many));
+        Fill(i => Scattered(i) with { ExpiresAt = TimeSpan.FromMilliseconds(1 + (i * 7919L % Many)) });
+        for (var i = 0; i < Many; i++)
+            Assert.Equal(i, Assert.Single(_queue.Expire(TimeSpan.FromMilliseconds(1 + i))).Message.Label.Instance);
     }
 
     [Fact]
-    public void The_cost_of_a_new_incarnation_is_proportional_to_the_messages_in_flight()
+    public void Each_message_of_a_long_queue_is_requeued_at_its_head()
     {
-        Fill(i => InOrder(i));
-        var sent = _queue.DequeueNext(100);
-        var steps = _queue.Steps;
-        Assert.Empty(_queue.Requeue(sent, TimeSpan.Zero));
-        Assert.InRange((_queue.Steps - steps) / 100.0, 1, 100);
+        Fill(InOrder);
+        for (var i = 0; i < Many; i++)
+        {
+            Assert.Empty(_queue.Requeue(_queue.DequeueNext(1), TimeSpan.Zero));
+            Assert.Equal(i, Assert.Single(_queue.DequeueNext(1)).Item);
+        }
     }
 
     [Fact]
@@ -157,26 +141,6 @@ public class OutboundCostTests
 
         Assert.Equal(1, _queue.Head!.Item);
         Assert.Equal(2, Assert.Single(_queue.Expire(Large.MaxAge)).Message.Item);
-    }
-
-    // If the expected step count changes, the cost per message has changed.
-    [Fact]
-    public void The_step_counter_covers_every_operation()
-    {
-        for (var i = 0; i < 1000; i++)
-        {
-            var expiry = TimeSpan.FromSeconds(i % 7 + 1);
-            Add(i, Scattered(i % 400) with { Key = $"{i % 300}", Version = i, ExpiresAt = expiry });
-        }
-        var sent = _queue.DequeueNext(100);
-        sent.AddRange(_queue.DequeueRateLimited(10));
-        _queue.AdvanceWatermark("slot", 50);
-        _queue.Requeue(sent, TimeSpan.Zero);
-        _queue.TryDequeue(out _);
-        _queue.ExpireInFlight(TimeSpan.FromSeconds(8));
-        _queue.Expire(TimeSpan.FromSeconds(4));
-
-        Assert.Equal(37_603, _queue.Steps);
     }
 
     private long Ask() => _queue.Count + _queue.Bytes + _queue.Ledger.Pending

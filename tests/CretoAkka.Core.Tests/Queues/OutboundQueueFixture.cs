@@ -10,13 +10,7 @@ public abstract class OutboundQueueFixture
 
     private protected static readonly QueuePolicy Bounds = new(4, 100, MaxAge, 2);
 
-    private protected OutboundQueue<string> Queue { get; } = new(new OutboundPolicy
-    {
-        Critical = Bounds,
-        Normal = Bounds,
-        Bulk = Bounds with { MaxBytes = 64 * 1024 },
-        MaxLanes = 2,
-    });
+    private protected OutboundQueue<string> Queue { get; } = new(Bounds with { MaxLanes = 2 });
 
     private protected EnqueueResult<string> Add(string item, MessageLabel label = default, int bytes = 1) =>
         Queue.Enqueue(item, bytes, label, Start);

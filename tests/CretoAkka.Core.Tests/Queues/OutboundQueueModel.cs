@@ -9,13 +9,7 @@ public class OutboundQueueModel
 {
     private const int Steps = 250;
 
-    private static readonly OutboundPolicy Policy = new()
-    {
-        Critical = new QueuePolicy(3, 40, TimeSpan.FromSeconds(30), 3),
-        Normal = new QueuePolicy(6, 60, TimeSpan.FromSeconds(12), 2),
-        Bulk = new QueuePolicy(4, 50, TimeSpan.FromSeconds(20), 1),
-        MaxLanes = 2,
-    };
+    private static readonly QueuePolicy Policy = new(5, 50, TimeSpan.FromSeconds(15), 2) { MaxLanes = 2 };
 
     private static readonly string?[] Keys = [null, null, "a", "b", "c"];
     private static readonly string?[] Lanes = [null, "slot", "view", "third"];

@@ -5,7 +5,7 @@ namespace CretoAkka.Core.Tests.Queues;
 /// <summary>
 /// The reference model of the outbound queue: one list of all pending messages, searched and sorted for each query.
 /// </summary>
-internal sealed class ReferenceQueue(OutboundPolicy policy)
+internal sealed class ReferenceQueue(QueuePolicy policy)
 {
     internal sealed record Message(int Number, int Bytes, TimeSpan At, MessageLabel Label)
     {
@@ -46,7 +46,7 @@ internal sealed class ReferenceQueue(OutboundPolicy policy)
 
     public int? Enqueue(int bytes, MessageLabel label, TimeSpan now)
     {
-        if (bytes > Bounds(label.Class).MaxBytes)
+        if (bytes > policy.MaxBytes)
         {
             _refusedOf[Index(label.Class)]++;
             return null;
@@ -95,7 +95,7 @@ internal sealed class ReferenceQueue(OutboundPolicy policy)
                 Count(message, PendingOutcome.Superseded);
             else if (IsOld(message, now))
                 Count(message, PendingOutcome.Expired);
-            else if (message.Retries == Bounds(message.Label.Class).MaxRetries)
+            else if (message.Retries == policy.MaxRetries)
                 Count(message, PendingOutcome.Exhausted);
             else
             {
@@ -149,10 +149,10 @@ internal sealed class ReferenceQueue(OutboundPolicy policy)
         _delivered.RemoveAll(d => !_pending.Exists(m => SameKey(m, d)));
         foreach (var of in Classes)
         {
-            var (waiting, bounds) = (Waiting(of), Bounds(of));
+            var waiting = Waiting(of);
             var bytes = (double)waiting.Sum(m => m.Bytes);
-            var part = Math.Max((double)waiting.Count / bounds.MaxCount, bytes / bounds.MaxBytes);
-            _isBusy[Index(of)] = _isBusy[Index(of)] ? part > policy.CalmBelow : part > policy.BusyAbove;
+            var part = Math.Max((double)waiting.Count / policy.MaxCount, bytes / policy.MaxBytes);
+            _isBusy[Index(of)] = _isBusy[Index(of)] ? part > QueuePolicy.CalmBelow : part > QueuePolicy.BusyAbove;
         }
     }
 
@@ -184,13 +184,6 @@ internal sealed class ReferenceQueue(OutboundPolicy policy)
     private static bool SameKey(Message one, Message other) =>
         one.Label.Key is not null && one.Label.Key == other.Label.Key && one.Label.Class == other.Label.Class;
 
-    private QueuePolicy Bounds(MessageClass of) => of switch
-    {
-        MessageClass.Critical => policy.Critical,
-        MessageClass.Normal => policy.Normal,
-        _ => policy.Bulk,
-    };
-
     private List<Message> Waiting(MessageClass of)
     {
         var waiting = _pending.FindAll(m => m.SentAs is null && m.Label.Class == of);
@@ -220,7 +213,7 @@ internal sealed class ReferenceQueue(OutboundPolicy policy)
 
     private TimeSpan DueAt(Message message)
     {
-        var byAge = message.At + Bounds(message.Label.Class).MaxAge;
+        var byAge = message.At + policy.MaxAge;
         return message.Label.ExpiresAt < byAge ? message.Label.ExpiresAt.Value : byAge;
     }
 
@@ -229,7 +222,7 @@ internal sealed class ReferenceQueue(OutboundPolicy policy)
     private void Shrink(MessageClass of, Message? spared, TimeSpan now)
     {
         for (var waiting = Waiting(of);
-             waiting.Count > Bounds(of).MaxCount || waiting.Sum(m => m.Bytes) > Bounds(of).MaxBytes;
+             waiting.Count > policy.MaxCount || waiting.Sum(m => m.Bytes) > policy.MaxBytes;
              waiting = Waiting(of))
         {
             var others = waiting.FindAll(m => m != spared);

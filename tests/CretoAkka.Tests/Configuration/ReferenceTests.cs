@@ -96,7 +96,7 @@ public sealed class ReferenceTests
     [Fact]
     public void Every_key_that_is_known_is_in_the_file_and_in_the_table_of_this_test()
     {
-        var known = CretoKeys.All.Select(key => key.Path).Order(StringComparer.Ordinal).ToList();
+        var known = CretoKeys.OfNode.All.Select(key => key.Path).Order(StringComparer.Ordinal).ToList();
 
         Assert.Equal(known, CretoConfiguration.Reference.Effective().Select(s => s.Key["creto.".Length..]));
         Assert.Equal(known, OtherValues.Select(row => (string)row[0]).Order(StringComparer.Ordinal));
@@ -119,7 +119,7 @@ public sealed class ReferenceTests
     {
         foreach (var setting in CretoConfiguration.Reference.Effective())
         {
-            var expected = CretoKeys.All.Single(key => $"creto.{key.Path}" == setting.Key).Expected;
+            var expected = CretoKeys.OfNode.All.Single(key => $"creto.{key.Path}" == setting.Key).Kind.Expected;
             var bounds = expected.Split(' ', ',').Where(w => w.Length > 0 && char.IsAsciiDigit(w[0]));
             foreach (var bound in bounds)
                 Assert.Contains(bound, CommentAbove(setting.Origin.Line), StringComparison.Ordinal);
@@ -148,7 +148,7 @@ public sealed class ReferenceTests
     public void A_peer_overrides_each_key_of_the_circuit_breaker_and_no_other(string key, string value)
     {
         var own = key.Replace("circuit-breaker.", "", StringComparison.Ordinal);
-        if (PeerKeys.Own.All(k => k.Path != own) || own == key)
+        if (CretoKeys.OfPeer.Find(own) is null || own == key)
             return;
         const string On = "creto.circuit-breaker { failure-rate.enabled = on, slow-calls.enabled = on }\n"
             + "creto.circuit-breaker { backoff.factor = 2, peers { other {} } }\n";
@@ -191,7 +191,7 @@ public sealed class ReferenceTests
         Assert.True(settings.Default.Session);
         Assert.Equal((2048, 128 * 1024L), (settings.Session.WindowMessages, settings.Session.WindowBytes));
         Assert.Equal(
-            new FailureRateRule(0.5, 20, CretoKeys.SessionOutcomes, TimeSpan.FromSeconds(30)),
+            new FailureRateRule(0.5, 20, SessionSettings.MaxOutcomes, TimeSpan.FromSeconds(30)),
             settings.Session.FailureRate);
         Assert.False(settings.Session.AcknowledgeProcessed);
     }

@@ -33,7 +33,7 @@ internal sealed class Alternatives(
     public int Room { get; } = RedirectedShare.MessagesOf(bounds);
 
     /// <summary>The limit in bytes for one batch of redirected messages.</summary>
-    public long RoomInBytes { get; } = bounds.QueueBytes / RedirectedShare.Divisor;
+    public long RoomInBytes { get; } = bounds.Sizes.QueueBytes / RedirectedShare.Divisor;
 
     /// <summary>Returns a ranking of the healthy peers that accept messages and have room in their queue.</summary>
     public Ranking ForAnswers() => new(gates, clock, MayAnswer, IsBusy);

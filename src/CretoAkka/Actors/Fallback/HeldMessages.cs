@@ -40,8 +40,8 @@ internal sealed class HeldMessages
         (_node, _standIns) = (node, standIns);
         _account = new(node.Queues);
         _grace = new(node.Settings.Fallback, began: TimeSpan.Zero);
-        _forAnswers = new(node.Settings.Fallback.Bounds, Ended);
-        _forRelays = new(node.Settings.Fallback.Bounds, Ended);
+        _forAnswers = new(node.Settings.Fallback.Sizes.Policy, Ended);
+        _forRelays = new(node.Settings.Fallback.Sizes.Policy, Ended);
     }
 
     /// <summary>
@@ -74,9 +74,9 @@ internal sealed class HeldMessages
             _grace = new(settings, now, settings.GracePeriod);
         if (_account.IsCutOff == hasStandIn)
             _account.Switch([]);
-        var ofClosedPeer = settings.BoundsOf(isPauseOver: false, isGraceOver: false);
+        var ofClosedPeer = settings.Sizes.BoundsOf(isPauseOver: false, isGraceOver: false);
         _forAnswers.Limit(hasStandIn ? ofClosedPeer : _grace.BoundsAt(now), now);
-        _forRelays.Limit(settings.BoundsOf(isPauseOver: true, _grace.Ends <= now), now);
+        _forRelays.Limit(settings.Sizes.BoundsOf(isPauseOver: true, _grace.Ends <= now), now);
     }
 
     /// <summary>Adds a message.</summary>

@@ -19,8 +19,7 @@ internal static class DisabledRules
     /// <param name="reference">The defaults. A copy of a default is no mistake.</param>
     public static IEnumerable<ConfigurationProblem> Find(ObjectNode root, ObjectNode reference)
     {
-        if (root.Find([CretoKeys.Root]) is not ObjectNode section || new InstancesReader(section) is not
-            { Problems.IsEmpty: true } read)
+        if (root.Find([CretoKeys.Root]) is not ObjectNode section || InstancesReader.OfValid(root) is not { } read)
             return [];
         var rules = read.Instances.OrderBy(instance => instance.Key, StringComparer.Ordinal)
             .SelectMany(instance => Disabled([InstancesReader.Section, instance.Key], instance.Value, [instance.Value]))

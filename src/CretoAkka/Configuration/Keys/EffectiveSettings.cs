@@ -19,7 +19,7 @@ internal static class EffectiveSettings
 
     // Masks the dashboard token. EndsWith also matches the token of a named instance.
     private static string Shown(string key, string value) =>
-        value.Length > 0 && key.EndsWith($".{DashboardKeys.Token.Path}", StringComparison.Ordinal)
+        value.Length > 0 && key.EndsWith($".{CretoKeys.Token}", StringComparison.Ordinal)
             ? Secret.Mask
             : value;
 }

@@ -47,13 +47,19 @@ internal sealed class InstancesReader
     /// <summary>All errors.</summary>
     public ImmutableArray<ConfigurationProblem> Problems => _problems.ToImmutable();
 
+    /// <summary>Returns the reader of a whole configuration, or null if its settings have errors.</summary>
+    public static InstancesReader? OfValid(ObjectNode root) =>
+        root.Find([CretoKeys.Root]) is ObjectNode section && new InstancesReader(section) is { Problems: [] } read
+            ? read
+            : null;
+
     private void ReadInstance(string name, ConfigurationNode node, ObjectNode rest)
     {
         var key = $".{HoconText.Segment(name)}";
         if (!IsName(name))
             Refuse(node, key, ExpectedName);
         else if (node is not ObjectNode own)
-            Refuse(node, key, "a section in { }");
+            Refuse(node, key, SectionReader.ExpectedSection);
         else if (own.Fields.GetValueOrDefault(Section) is { } inner)
             Refuse(inner, $"{key}.{Section}", "no instances in an instance");
         else
@@ -63,9 +69,8 @@ internal sealed class InstancesReader
     private CretoSettings Read(ObjectNode section, string root)
     {
         var reader = new SettingsReader(section, root);
-        var settings = reader.Read();
         _problems.AddRange(reader.Problems);
-        return settings;
+        return reader.ToSettings();
     }
 
     private void Refuse(ConfigurationNode node, string key, string expected) =>

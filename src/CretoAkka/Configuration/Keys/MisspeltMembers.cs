@@ -11,10 +11,9 @@ internal static class MisspeltMembers
     /// <summary>Returns the warnings for all instances. Returns nothing if the settings have errors.</summary>
     public static IEnumerable<ConfigurationProblem> Find(ObjectNode root)
     {
-        if (root.Find([CretoKeys.Root]) is not ObjectNode section
-            || new InstancesReader(section) is not { Problems.IsEmpty: true } read)
+        if (InstancesReader.OfValid(root) is not { } read)
             return [];
-        var origin = new ConfigurationOrigin($"{CretoKeys.Root}.{MembersReader.Path}");
+        var origin = new ConfigurationOrigin($"{CretoKeys.Root}.{CretoKeys.Members}");
         return read.Instances.Values.Prepend(read.Settings).SelectMany(Explain)
             .Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)
             .Select(warning => ConfigurationProblem.OfText(origin, warning, found: null));

@@ -34,7 +34,7 @@ internal static class StraySections
         {
             if (value is not ObjectNode section)
                 continue;
-            if (SettingsReader.AllKeys.IsSection(key))
+            if (CretoKeys.OfNode.IsSection(key))
                 yield return (key, $"{key}.", section);
             else if (key != CretoKeys.Root && IsMeantAsRoot(key, section))
                 yield return (key, "", section);
@@ -50,20 +50,17 @@ internal static class StraySections
 
     private static ConfigurationProblem Problem(string section, string within, string path, ConfigurationNode value)
     {
-        var (key, all) = (within + path, SettingsReader.AllKeys);
-        var (nearest, meant) = IsKnown(key) ? (key, key) : (all.Nearest(key), all.Suggest(key));
+        var key = within + path;
+        var meant = IsKnown(key) ? key : CretoKeys.OfNode.Suggest(key);
         return ConfigurationProblem.OfNode(
-            value.Origin, $"{section}.{path}", Shown(nearest, value), Expected,
+            value.Origin, $"{section}.{path}", CretoKeys.OfNode.Shown(key, value), Expected,
             meant is null ? null : $"{CretoKeys.Root}.{meant}");
     }
 
-    private static ConfigurationNode Shown(string meant, ConfigurationNode value) =>
-        SettingsReader.AllKeys.Find(meant) is { IsSecret: true } ? new TextNode(Secret.Mask, value.Origin) : value;
-
     // In a section whose keys are names that the user chooses, such as peers, every key counts as known.
     private static bool IsKnown(string path) =>
-        SettingsReader.AllKeys.Find(path) is not null
-        || SettingsReader.AllKeys.Names.Any(names => path.StartsWith($"{names}.", StringComparison.Ordinal));
+        CretoKeys.OfNode.Find(path) is not null
+        || CretoKeys.OfNode.OfNames.Any(names => path.StartsWith($"{names}.", StringComparison.Ordinal));
 }
 
 /// <summary>Finds sections whose name is almost <c>creto</c>. Everything in them would be ignored silently.</summary>

@@ -69,7 +69,7 @@ internal sealed class BackpressureSender(NodeContext node, NodeClock clock)
         && !gate.IsRetired
         && credit.TryTell(
             gate.Peer.Actor, message, traits.Class,
-            written!.Bytes + RouteEnvelope.SizeFor(message.Route) + FallbackSettings.MessageOverhead,
+            written!.Bytes + RouteEnvelope.SizeFor(message.Route) + QueueSizes.MessageOverhead,
             gate.Circuit.Generation);
 
     // Returns the request's own task. That of an async method would end later, on a pool thread, for which a virtual

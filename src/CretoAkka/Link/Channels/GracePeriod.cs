@@ -37,10 +37,10 @@ internal sealed class GracePeriod(FallbackSettings limits, TimeSpan began, TimeS
 
     private TimeSpan PauseEnds => Times.Min(Ends, (_stuckAt ?? began) + QueueBudget.ShortPause);
 
-    private TimeSpan FullLength => limits.EffectiveGrace;
+    private TimeSpan FullLength => limits.Sizes.Grace;
 
     /// <summary>Returns the limits of the messages that are not spared.</summary>
-    public QueueBounds BoundsAt(TimeSpan now) => limits.BoundsOf(PauseEnds <= now, Ends <= now);
+    public QueueBounds BoundsAt(TimeSpan now) => limits.Sizes.BoundsOf(PauseEnds <= now, Ends <= now);
 
     /// <summary>Returns the messages that are spared and their limits, or null if the peer is not back.</summary>
     /// <remarks>When a grace period has ended, the next one counts from the peer's latest return within it.</remarks>
@@ -49,8 +49,8 @@ internal sealed class GracePeriod(FallbackSettings limits, TimeSpan began, TimeS
         if (!IsBack(now) && _return is { } old && old.LastSign > old.GraceBegan)
             _return = new(old.LastSign, old.LastSign, old.LastSign);
         if (!IsBack(now) && Answers(now) is { } answers)
-            return new(answers.Since, limits.BoundsOf(isPauseOver: false, isGraceOver: false));
-        return _return is { } back ? new(back.Since, limits.BoundsOf(back.PauseEnds <= now, !IsBack(now))) : null;
+            return new(answers.Since, limits.Sizes.BoundsOf(isPauseOver: false, isGraceOver: false));
+        return _return is { } back ? new(back.Since, limits.Sizes.BoundsOf(back.PauseEnds <= now, !IsBack(now))) : null;
     }
 
     /// <summary>Returns when a limit changes next, or null if none will.</summary>

@@ -17,7 +17,7 @@ namespace CretoAkka.Channels;
 internal sealed class QueueLimits(
     ICircuitView view, NodeContext node, OutboundQueue<Outgoing> queue, QueueAccount account)
 {
-    private const long Overhead = FallbackSettings.MessageOverhead;
+    private const long Overhead = QueueSizes.MessageOverhead;
 
     // Nothing tells a peer that is cut off that other queues need its memory, so it looks at the total this often.
     private static readonly TimeSpan TotalInterval = TimeSpan.FromSeconds(1);
@@ -45,7 +45,7 @@ internal sealed class QueueLimits(
         if (account.IsCutOff != isCutOff)
             account.Switch(queue.Unreserved());
         var grace = circuit.Mode != CircuitMode.Quarantined ? Grace : null;
-        var bounds = !isCutOff ? Settings.BoundsOf(isPauseOver: false, isGraceOver: false)
+        var bounds = !isCutOff ? Settings.Sizes.BoundsOf(isPauseOver: false, isGraceOver: false)
             : isStoppedActor || grace is null ? QueueBounds.BytesAndCount
             : grace.BoundsAt(now);
         queue.Limit(bounds, now, grace?.SparedAt(now));
@@ -74,7 +74,7 @@ internal sealed class QueueLimits(
         Count();
         var (limits, stats, releasedEarly) = (Settings, queue.Stats(of), queue.HoldOf(of).ReleasedEarly);
         var messages = stats.Waiting + releasedEarly.Messages;
-        var bytes = limits.QueueBytes - stats.WaitingBytes - releasedEarly.Bytes - (messages * Overhead);
+        var bytes = limits.Sizes.QueueBytes - stats.WaitingBytes - releasedEarly.Bytes - (messages * Overhead);
         return (limits.MaxQueueSize - messages, Math.Min(bytes, node.Queues.RoomFor(queue.Footprint)));
     }
 
@@ -92,7 +92,7 @@ internal sealed class QueueLimits(
         for (var of = MessageClass.Critical; queue.IsHolding && of <= MessageClass.Bulk; of++)
         {
             var (messages, bytes) = queue.HoldOf(of).ReleasedEarly;
-            if (messages >= Settings.MaxQueueSize || bytes >= Settings.QueueBytes)
+            if (messages >= Settings.MaxQueueSize || bytes >= Settings.Sizes.QueueBytes)
                 classes |= 1 << of.Index;
         }
         return classes;

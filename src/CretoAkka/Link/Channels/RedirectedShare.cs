@@ -21,9 +21,9 @@ internal sealed class RedirectedShare(FallbackSettings settings, OutboundQueue<O
     private long _bytes;
 
     /// <summary>Whether the peer can take more, without dropping any of its own messages.</summary>
-    public bool HasRoom => queue.Footprint - queue.ReservedFootprint < settings.ClosedBytes / Divisor
+    public bool HasRoom => queue.Footprint - queue.ReservedFootprint < settings.Sizes.ClosedBytes / Divisor
         && (_messages?.Count ?? 0) < MessagesOf(settings)
-        && _bytes < settings.QueueBytes / Divisor;
+        && _bytes < settings.Sizes.QueueBytes / Divisor;
 
     /// <summary>Returns the number of messages in a share.</summary>
     public static int MessagesOf(FallbackSettings settings) => Math.Max(1, settings.MaxQueueSize / Divisor);

@@ -152,10 +152,10 @@ internal sealed class WaitingSenders(
     private bool HasRoomAtRouter(int bytes)
     {
         var (held, settings) = (node.StandIns.Held, node.Settings.Fallback);
-        var footprint = held.QueuedBytes + ((long)held.Queued * FallbackSettings.MessageOverhead);
-        var room = Math.Min(settings.QueueBytes - footprint, node.Queues.RoomFor(footprint));
+        var footprint = held.QueuedBytes + ((long)held.Queued * QueueSizes.MessageOverhead);
+        var room = Math.Min(settings.Sizes.QueueBytes - footprint, node.Queues.RoomFor(footprint));
         return held.Queued == 0
-            || (held.Queued < settings.MaxQueueSize && bytes + FallbackSettings.MessageOverhead <= room);
+            || (held.Queued < settings.MaxQueueSize && bytes + QueueSizes.MessageOverhead <= room);
     }
 
     // Cancelled requests would otherwise pile up behind a request that still waits.

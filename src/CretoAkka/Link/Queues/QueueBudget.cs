@@ -24,7 +24,7 @@ namespace CretoAkka.Queues;
 /// </remarks>
 internal sealed class QueueBudget(FallbackSettings limits)
 {
-    private const long ExtraOverhead = 768 - FallbackSettings.MessageOverhead;
+    private const long ExtraOverhead = 768 - QueueSizes.MessageOverhead;
     private const int BacklogBytes = 2 * 1024 * 1024;
 
     /// <summary>For this long, a peer that is cut off may only have paused.</summary>
@@ -74,23 +74,23 @@ internal sealed class QueueBudget(FallbackSettings limits)
         if (messages == 0)
             return false;
         // The overhead of one message is left out, so that a single message of the maximum size fits.
-        var (sum, queue) = (Sum, bytes - FallbackSettings.MessageOverhead);
+        var (sum, queue) = (Sum, bytes - QueueSizes.MessageOverhead);
         var heavyQueue = queue + ((messages - 1) * ExtraOverhead);
         if (cutOffFor is null)
         {
             var heavy = sum.Closed + (sum.ClosedMessages * ExtraOverhead);
-            return IsAboveShare(queue, sum.Closed, limits.AssuredBytes, sum.ClosedQueues)
+            return IsAboveShare(queue, sum.Closed, limits.Sizes.AssuredBytes, sum.ClosedQueues)
                 && (limits.GivenTotalBytes is not null
-                    || IsAboveShare(heavyQueue, heavy, limits.HeapBytes, sum.ClosedQueues));
+                    || IsAboveShare(heavyQueue, heavy, limits.Sizes.HeapBytes, sum.ClosedQueues));
         }
         var cutOff = sum.Droppable - sum.Closed;
         var heavyCutOff = cutOff + ((sum.Messages - sum.ClosedMessages) * ExtraOverhead);
         // Slow peers leave room for the restart of another, unless that would exceed a total that the user has set.
         var closed = Math.Min(sum.Closed, limits.GivenTotalBytes ?? (limits.MaxTotalBytes / 4 * 3));
         var isAssured = cutOffFor < ShortPause
-            && !IsAboveShare(queue, cutOff, limits.AssuredBytes - closed, sum.CutOffQueues);
+            && !IsAboveShare(queue, cutOff, limits.Sizes.AssuredBytes - closed, sum.CutOffQueues);
         return IsAboveShare(queue, cutOff, limits.MaxTotalBytes - closed, sum.CutOffQueues)
-            || (!isAssured && IsAboveShare(heavyQueue, heavyCutOff, limits.HeapBytes - closed, sum.CutOffQueues));
+            || (!isAssured && IsAboveShare(heavyQueue, heavyCutOff, limits.Sizes.HeapBytes - closed, sum.CutOffQueues));
     }
 
     /// <summary>
@@ -99,7 +99,7 @@ internal sealed class QueueBudget(FallbackSettings limits)
     /// </summary>
     public long RoomFor(long queue)
     {
-        var (sum, waitAtBytes) = (Sum, limits.SendAsyncBytes);
+        var (sum, waitAtBytes) = (Sum, limits.Sizes.SendAsyncBytes);
         var share = waitAtBytes / Math.Max(1, sum.Queues + (queue == 0 ? 1 : 0));
         return Math.Max(waitAtBytes - sum.Droppable - sum.Reserved, share - queue);
     }

@@ -78,7 +78,7 @@ internal sealed record NodeContext(
 
     /// <summary>The memory budget for partly received large messages, shared by all peers.</summary>
     public ReassemblyBudget Reassemblies { get; } = new(
-        Math.Max(Settings.Fallback.ArrivingBytes, (long)Codec.MaxMessageBytes + RouteEnvelope.Characters),
+        Math.Max(Settings.Fallback.Sizes.AssuredBytes, (long)Codec.MaxMessageBytes + RouteEnvelope.Characters),
         Settings.Session.DeliveryTimeoutFor(Settings.Default));
 
     /// <inheritdoc cref="HeapGuard"/>

@@ -33,7 +33,7 @@ internal sealed class Link : IPeerWay<Parcel>
         Books = new(name, settings.Queue);
         _queue = new(settings.Queue);
         _pace = new(settings.DrainRate);
-        _link = new(gate.Permits, this, _queue, _pace, new(_policy, settings.Queue.Normal, settings.ProbeInterval));
+        _link = new(gate.Permits, this, _queue, _pace, new(_policy, settings.Queue, settings.ProbeInterval));
     }
 
     /// <summary>The peer's circuit.</summary>

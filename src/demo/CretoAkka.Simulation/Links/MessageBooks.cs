@@ -8,13 +8,13 @@ namespace CretoAkka.Simulation.Links;
 /// Counts the messages for a peer independently of the queue. Ends the run if a message is lost, gets two outcomes, or
 /// counts as delivered without having arrived.
 /// </summary>
-internal sealed class MessageBooks(string link, OutboundPolicy policy)
+internal sealed class MessageBooks(string link, QueuePolicy policy)
 {
     private readonly long[] _ended = new long[Enum.GetValues<PendingOutcome>().Length];
     private readonly long[] _lastTaken = new long[3];
     private long _accepted;
     private long _allEnded;
-    private (long Steps, long Accepted, long Ended) _checked = (-1, 0, 0);
+    private (int Waiting, long Accepted, long Ended) _checked = (-1, 0, 0);
 
     /// <summary>Whether the peer is Byzantine: it may acknowledge messages that it never received.</summary>
     public bool IsPeerLying { get; set; }
@@ -71,24 +71,24 @@ internal sealed class MessageBooks(string link, OutboundPolicy policy)
     /// <summary>Checks that the queue's counters match these counts, and that the queue is within its limits.</summary>
     public void Check(OutboundQueue<Parcel> queue)
     {
-        if (_checked == (queue.Steps, _accepted, _allEnded))
+        if (_checked == (queue.Count, _accepted, _allEnded))
             return; // Nothing has changed since the last check.
-        _checked = (queue.Steps, _accepted, _allEnded);
+        _checked = (queue.Count, _accepted, _allEnded);
         var ledger = queue.Ledger;
         ViolationException.Unless(
             ledger.Accepted == _accepted && ledger.Balances && ledger.Ended == _allEnded, "I6",
             $"{link}: {_accepted} accepted, {_allEnded} ended; the queue says {ledger}");
         ViolationException.Unless(
-            IsWithin(queue.Stats(MessageClass.Critical), policy.Critical)
-            && IsWithin(queue.Stats(MessageClass.Normal), policy.Normal)
-            && IsWithin(queue.Stats(MessageClass.Bulk), policy.Bulk), "I4", $"the queue of {link} is too long");
+            IsWithin(queue.Stats(MessageClass.Critical))
+            && IsWithin(queue.Stats(MessageClass.Normal))
+            && IsWithin(queue.Stats(MessageClass.Bulk)), "I4", $"the queue of {link} is too long");
     }
 
     /// <summary>Checks that every accepted message has ended.</summary>
     public void CheckAllEnded() => ViolationException.Unless(
         _accepted == _allEnded, "I6", $"{link}: {_accepted} accepted, {_allEnded} ended, and there is no more to come");
 
-    private static bool IsWithin(in ClassStats stats, QueuePolicy policy) =>
+    private bool IsWithin(in ClassStats stats) =>
         stats.Waiting <= policy.MaxCount && stats.WaitingBytes <= policy.MaxBytes;
 
     private string Name(Parcel parcel) =>

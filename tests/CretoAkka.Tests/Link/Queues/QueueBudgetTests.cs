@@ -43,7 +43,7 @@ public sealed class QueueBudgetTests
                 $"creto.circuit-breaker.fallback {{ max-queue-bytes = {queue}, max-total-bytes = {total} }}", "test")
             .ToSettings().Fallback;
 
-        Assert.Equal((reads, closed), (limits.MaxQueueBytes >> 20, limits.ClosedBytes >> 20));
+        Assert.Equal((reads, closed), (limits.MaxQueueBytes >> 20, limits.Sizes.ClosedBytes >> 20));
     }
 
     [Fact]
@@ -52,8 +52,8 @@ public sealed class QueueBudgetTests
         var small = Automatic with { MemoryBytes = 96 << 20 };
         long[] limits =
         [
-            small.MaxTotalBytes, small.HeapBytes, small.AssuredBytes,
-            small.QueueBytes, small.SendAsyncBytes, small.ArrivingBytes
+            small.MaxTotalBytes, small.Sizes.HeapBytes, small.Sizes.AssuredBytes,
+            small.Sizes.QueueBytes, small.Sizes.SendAsyncBytes,
         ];
 
         Assert.All(limits, limit => Assert.Equal(24 << 20, limit));

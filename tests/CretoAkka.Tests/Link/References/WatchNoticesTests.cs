@@ -8,7 +8,7 @@ namespace CretoAkka.Tests.References;
 public sealed class WatchNoticesTests
 {
     private readonly WatchNotices _notices = new();
-    private readonly OutboundQueue<Outgoing> _queue = new(new());
+    private readonly OutboundQueue<Outgoing> _queue = new(QueuePolicy.Default);
 
     [Fact]
     public void At_most_256_notices_are_in_the_queue_and_the_others_follow_as_those_arrive()

@@ -235,7 +235,7 @@ public sealed class MailboxLimitTests : IDisposable
             }
         });
 
-        Assert.InRange(Waiting(_worker) * FallbackSettings.MessageOverhead, 700_000, 1_200_000);
+        Assert.InRange(Waiting(_worker) * QueueSizes.MessageOverhead, 700_000, 1_200_000);
     }
 
     [Fact]

@@ -33,7 +33,7 @@ internal sealed class MailboxLimit(ICircuitView view, NodeContext node)
     {
         if (!_backlogs.TryGetValue(actor, out var backlog))
             _backlogs[actor] = backlog = new(view.Peer.Id, actor, node.Heap);
-        bytes += FallbackSettings.MessageOverhead;
+        bytes += QueueSizes.MessageOverhead;
         backlog.Add(message, bytes);
         _unreadBytes += bytes;
         if (_unreadBytes >= _bytesPerReading)

@@ -1,0 +1,38 @@
+using System.Collections.Immutable;
+using CretoAkka.Configuration.Hocon;
+
+namespace CretoAkka.Configuration.Keys;
+
+/// <summary>A value that was built in code, so that it needs no parsing.</summary>
+internal sealed record CodeNode(object? Value) : ConfigurationNode(ConfigurationOrigin.Code);
+
+/// <summary>Writes settings that were built in code as a section, so that the reader of files checks them.</summary>
+internal static class SettingsInCode
+{
+    private static readonly ObjectNode Empty = ObjectNode.Empty with { Origin = ConfigurationOrigin.Code };
+
+    /// <summary>Returns the section <c>creto</c>. A peer's section has only the values that it overrides.</summary>
+    public static ObjectNode SectionOf(CretoSettings settings)
+    {
+        var inherited = CretoKeys.PeerBinder.Values(settings.Default).ToHashSet();
+        var peers = Names(settings.Peers, peer =>
+            Section(CretoKeys.OfPeer, CretoKeys.PeerBinder.Values(peer).Where(value => !inherited.Contains(value))));
+        return Section(CretoKeys.OfNode, CretoKeys.NodeBinder.Values(settings))
+            .With(At(CretoKeys.PeerSections, peers))
+            .With(At(CretoKeys.Members, Names(settings.Quorum.Members, weight => new CodeNode(weight))));
+    }
+
+    /// <summary>Returns the section of one peer.</summary>
+    public static ObjectNode SectionOf(PeerSettings settings) =>
+        Section(CretoKeys.OfPeer, CretoKeys.PeerBinder.Values(settings));
+
+    private static ObjectNode Section(SettingKeyTable table, IEnumerable<(string Id, object? Value)> values) => table.All
+        .Join(values, key => key.Id, value => value.Id, (key, value) => At(key.Path, new CodeNode(value.Value)))
+        .Aggregate(Empty, (section, value) => section.With(value));
+
+    private static ObjectNode Names<T>(ImmutableDictionary<PeerId, T> named, Func<T, ConfigurationNode> node) =>
+        Empty with { Fields = named.ToImmutableDictionary(one => one.Key.Value, one => node(one.Value)) };
+
+    private static ObjectNode At(string path, ConfigurationNode value) => (ObjectNode)path.Split('.').Reverse()
+        .Aggregate(value, (inner, segment) => Empty with { Fields = Empty.Fields.Add(segment, inner) });
+}
