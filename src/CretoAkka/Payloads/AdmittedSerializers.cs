@@ -67,16 +67,6 @@ internal sealed class AdmittedSerializers(ExtendedActorSystem system)
         }
     }
 
-    /// <summary>Like <see cref="AkkaSerializerOf"/>, but Akka does not cache the result.</summary>
-    public Serializer? PeekAkkaSerializerOf(Type type)
-    {
-        var bindings = SerializerTables.BindingsOf(system.Serialization);
-        var allowsUnbound =
-            system.Settings.Config.GetBoolean("akka.actor.serialization-settings.allow-unregistered-types", true);
-        return bindings.FirstOrDefault(bound => bound.Key != typeof(object) && type.IsAssignableTo(bound.Key)).Value
-            ?? (allowsUnbound ? bindings.GetValueOrDefault(typeof(object)) : null);
-    }
-
     /// <summary>Returns whether this node has a serializer with this identifier, admitted or not.</summary>
     public bool Has(int number) => SerializerTables.ReaderOf(system.Serialization, number) is not null;
 

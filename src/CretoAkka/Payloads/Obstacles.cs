@@ -51,9 +51,6 @@ internal sealed record Flaw(string Clause, string? Fix = null)
 
     /// <summary>Whether Akka's default serializer would fail in the same way, so that trust does not help.</summary>
     public bool DefeatsAkka { get; init; }
-
-    /// <summary>The collection type that the fix replaces with an array, if any.</summary>
-    public Type? Collection { get; init; }
 }
 
 /// <summary>One message cannot be written as JSON, although others of its type can.</summary>

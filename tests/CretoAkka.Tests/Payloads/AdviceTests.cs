@@ -1,8 +1,6 @@
 using System.Collections;
 using System.Collections.Concurrent;
-using System.Collections.Frozen;
 using System.Collections.Immutable;
-using System.Collections.ObjectModel;
 using System.Reflection;
 using System.Reflection.Emit;
 using System.Text.Json.Serialization;
@@ -71,7 +69,7 @@ public sealed class AdviceTests() : CodecTest("""
             Fix = ("[JsonConstructor]", new Marked(1))
         },
         ["a singleton"] = new(_ => Tick.Instance, [typeof(Tick)], Trust: true),
-        ["lost state"] = new(_ => new Stamped(), [typeof(Stamped)]) { Fix = ("[JsonInclude]", new Included()) },
+        ["lost state"] = new(_ => new Stamped(), []) { Fix = ("[JsonInclude]", new Included()) },
         ["a broken text"] = new(_ => new List<string> { "\ud800" }, [])
         {
             Fix = ("use bytes", new List<byte[]> { new byte[2] })
@@ -94,7 +92,7 @@ public sealed class AdviceTests() : CodecTest("""
         {
             Fix = ("use an array", new Box<int[]>([])),
         },
-        ["a collection of itself"] = new(_ => new Tree(), [], Trust: true, Serializer: true),
+        ["a collection of itself"] = new(_ => new Tree(), [], Trust: true) { Fix = ("use an array", new int[1]) },
         ["a tuple with a flawed item"] = new(_ => (1, new Twofold(1)), [typeof(Twofold), typeof((int, Twofold))])
         {
             Fix = ("[JsonConstructor]", new Marked(1)),
@@ -123,51 +121,48 @@ public sealed class AdviceTests() : CodecTest("""
     public static TheoryData<string> Names => [.. Cases.Keys];
 
     // The last two stand for types that the user has changed as advised.
-    protected override IEnumerable<Type> Known => [typeof(KnownHolder), typeof(Yes), typeof(Marked), typeof(Included)];
+    protected override IEnumerable<Type> Known =>
+        [typeof(KnownHolder), typeof(Yes), typeof(Stamped), typeof(Marked), typeof(Included)];
 
     [Theory]
     [MemberData(nameof(Names))]
     [Trait("Category", "Long")]
-    public void A_refusal_gives_all_the_advice_at_once_and_each_piece_works(string name)
+    public void Following_the_advice_of_each_refusal_lets_a_message_arrive(string name)
     {
         var expected = Cases[name];
         var message = expected.Make(Node.ActorOf(Props.Empty));
-        var type = NestedMessage.ContentOf(message)!.GetType();
 
         var refusal = Refusal(message);
 
-        Assert.StartsWith(TypeNames.Of(type) + " ", refusal, StringComparison.Ordinal);
-        Assert.Equal(
-            expected.Register.Select(TypeNames.Of),
-            refusal.Split("RegisterMessage<").Skip(1).Select(call => call.Split(">()")[0]));
-        Assert.Equal(
-            (expected.Trust, expected.Serializer), (Has(refusal, TrustAdvice), Has(refusal, SerializerAdvice)));
+        Assert.StartsWith(
+            TypeNames.Of(NestedMessage.ContentOf(message)!.GetType()) + " ", refusal, StringComparison.Ordinal);
+        Assert.Equal(expected.Serializer, Has(refusal, SerializerAdvice));
         Assert.True(Has(refusal, expected.Fix?.Advice ?? ""), refusal);
         if (expected.Register.Length > 0 || expected.Fix is not null)
-            AssertArrives(
-                new(Node, 100_000, MessageTable.Empty.With([.. Known, .. expected.Register])),
-                expected.Fix?.Message ?? message);
+            AssertArrivesOnceRegistered(expected.Fix?.Message ?? message, expected.Register);
         if (Has(refusal, "add \"CretoAkka.Tests\" to the list creto.session.messages"))
-            AssertArrives(
-                new(Node, 100_000, MessageTable.Empty.With(GetType().Assembly)), expected.Fix?.Message ?? message);
+            AssertArrives(new(Node, 100_000, MessageTable.Empty.With(GetType().Assembly)), message);
         if (expected.Trust)
+        {
+            Assert.Contains(TrustAdvice, refusal, StringComparison.Ordinal);
             AssertArrives(new(Node, 100_000, MessageTable.Empty.With(Known), trustsPeers: true), message);
+        }
         if (expected.Serializer)
             AssertArrivesWithSerializer(message);
     }
 
     [Fact]
-    public void Trust_is_not_advised_where_akka_writes_only_bound_types()
-    {
-        using var strict = ActorSystem.Create(
-            "strict",
-            "akka { loglevel = OFF, stdout-loglevel = OFF, actor.serialization-settings.allow-unregistered-types = off }");
+    public void One_refusal_names_all_the_declared_types_that_are_missing() => Assert.Equal(
+        new[] { typeof(Append), typeof(Batch), typeof(Entry) }.Select(TypeNames.Of),
+        RegistrationsIn(Refusal(new Append(new([])))));
 
-        new PayloadCodec((ExtendedActorSystem)strict, 1000)
-            .TryWrite(new Box<object>(1), isPlain: false, out _, out var refusal);
+    [Fact]
+    public void A_flaw_is_named_before_any_registration() =>
+        Assert.Empty(RegistrationsIn(Refusal(new Box<ConcurrentQueue<Entry>>(new()))));
 
-        Assert.Equal((false, true), (Has(refusal!, TrustAdvice), Has(refusal!, SerializerAdvice)));
-    }
+    [Fact]
+    public void Trust_is_not_advised_if_akka_would_change_the_message_too() =>
+        Assert.DoesNotContain(TrustAdvice, Refusal(new List<string> { "\ud800" }), StringComparison.Ordinal);
 
     [Fact]
     public void Trust_is_advised_for_a_type_that_only_a_replacement_of_akkas_default_serializer_carries()
@@ -179,27 +174,6 @@ public sealed class AdviceTests() : CodecTest("""
 
         Assert.Contains(TrustAdvice, Refusal(message), StringComparison.Ordinal);
         AssertArrives(new(Node, 1000, trustsPeers: true), message);
-    }
-
-    [Fact]
-    public void Trust_is_not_advised_if_akka_would_give_two_members_the_same_name()
-    {
-        var message = new Ambiguous(1, 2);
-
-        var refusal = Refusal(message);
-
-        Assert.Equal((false, true), (Has(refusal, TrustAdvice), Has(refusal, SerializerAdvice)));
-        Assert.False(new PayloadCodec(Node, 1000, trustsPeers: true).TryWrite(message, isPlain: false, out _, out _));
-    }
-
-    [Fact]
-    public void Trust_is_not_advised_for_an_exception_because_akka_cannot_read_it_back()
-    {
-        object[] messages = [new TimeoutException(), new Box<Exception>(new TimeoutException())];
-        var trusting = new PayloadCodec(Node, 10_000, trustsPeers: true);
-
-        Assert.All(messages, message => Assert.Null(trusting.Read(Write(trusting, message))));
-        Assert.All(messages, message => Assert.DoesNotContain(TrustAdvice, Refusal(message), StringComparison.Ordinal));
     }
 
     [Fact]
@@ -239,45 +213,16 @@ public sealed class AdviceTests() : CodecTest("""
     }
 
     [Fact]
-    public void Trust_is_advised_for_exactly_the_collections_that_it_carries_unchanged()
-    {
-        int[] items = [1, 2, 3];
-        var map = items.ToDictionary(item => item);
-        IEnumerable[] collections =
-        [
-            new Collection<int>(items), new ObservableCollection<int>(items),
-            new SortedSet<int>(items), new ConcurrentQueue<int>(items),
-            new ConcurrentStack<int>(items), ImmutableStack.Create(items), new Stack(items),
-            ImmutableQueue.Create(items), items.ToImmutableSortedSet(), items.ToFrozenSet(), new ArrayList(items),
-            new ArraySegment<int>(items), items.Select(item => item), items.Where(_ => true), items.ToLookup(_ => 1),
-            map.Keys, map.Values, map.AsReadOnly(), map.ToImmutableSortedDictionary(), map.ToFrozenDictionary(),
-            new SortedDictionary<int, int>(map), new ConcurrentDictionary<int, int>(map), new BitArray(3),
-            Akka.IO.ByteString.FromString("a"), new ReadOnlySet<int>(items.ToHashSet()), new Queue(items),
-            map, map.ToImmutableDictionary(), items.ToImmutableHashSet(),
-        ];
-        var trusting = new PayloadCodec(Node, 10_000, trustsPeers: true);
-
-        Assert.All(collections, sent => Assert.Equal(ArrivesUnchanged(sent), Has(Refusal(sent), TrustAdvice)));
-
-        bool ArrivesUnchanged(IEnumerable sent) =>
-            trusting.TryWrite(sent, isPlain: false, out _, out _)
-            && trusting.Read(Write(trusting, sent)) is IEnumerable read
-            && read is not ArraySegment<int> { Array: null }
-            && read.GetType() == sent.GetType()
-            && read.Cast<object>().SequenceEqual(sent.Cast<object>());
-    }
-
-    [Fact]
     public void A_list_of_protobuf_messages_is_advised_to_travel_one_by_one_or_inside_a_message()
     {
         var value = Value.ForString("a");
         IEnumerable[] lists =
         [
             new[] { value }, new List<Timestamp> { new() }, ImmutableArray.Create(new FieldMask { Paths = { "a" } }),
-            new Google.Protobuf.IMessage[] { value }, Value.ForList(value).ListValue.Values,
+            Value.ForList(value).ListValue.Values,
         ];
 
-        Assert.All(lists, list => Assert.EndsWith(OneByOneAdvice, Refusal(list), StringComparison.Ordinal));
+        Assert.All(lists, list => Assert.Contains(OneByOneAdvice, Refusal(list), StringComparison.Ordinal));
         Assert.All(lists.SelectMany(list => list.Cast<object>()), element => Assert.Equal(element, Pass(element)));
         Assert.Equal(Value.ForList(value), Pass(Value.ForList(value)));
     }
@@ -288,7 +233,7 @@ public sealed class AdviceTests() : CodecTest("""
         AssertArrivesWithSerializer(new Hidden(1));
         AssertArrivesWithSerializer(new Entry(1));
 
-        Assert.EndsWith(OneByOneAdvice, Refusal(new List<Hidden>()), StringComparison.Ordinal);
+        Assert.Contains(OneByOneAdvice, Refusal(new List<Hidden>()), StringComparison.Ordinal);
         Assert.True(Has(Refusal(new List<Entry>()), $"RegisterMessage<{TypeNames.Of(typeof(Entry))}>()"));
         AssertArrives(new(Node, 1000, MessageTable.Empty.With(typeof(Entry))), new List<Entry> { new(1) });
     }
@@ -324,6 +269,22 @@ public sealed class AdviceTests() : CodecTest("""
     }
 
     private static bool Has(string text, string part) => text.Contains(part, StringComparison.Ordinal);
+
+    private static IEnumerable<string> RegistrationsIn(string refusal) =>
+        refusal.Split("RegisterMessage<").Skip(1).Select(call => call.Split(">()")[0]);
+
+    private void AssertArrivesOnceRegistered(object message, Type[] candidates)
+    {
+        var codec = new PayloadCodec(Node, 100_000, MessageTable.Empty.With(Known));
+        while (!codec.TryWrite(message, isPlain: false, out _, out var refusal))
+        {
+            var named = Array.FindAll(candidates, type => RegistrationsIn(refusal).Contains(TypeNames.Of(type)));
+            Assert.True(named.Length > 0, refusal);
+            candidates = [.. candidates.Except(named)];
+            codec.Register(table => table.With(named));
+        }
+        AssertArrives(codec, message);
+    }
 
     private static void AssertArrives(PayloadCodec codec, object message) =>
         Assert.IsType(
@@ -437,8 +398,6 @@ public sealed class AdviceTests() : CodecTest("""
         [JsonInclude]
         public Guid Id { get; } = Guid.NewGuid();
     }
-
-    private sealed record Ambiguous(object Term, [property: Newtonsoft.Json.JsonProperty("Term")] object View);
 
     private sealed class Tree : List<Tree>;
 

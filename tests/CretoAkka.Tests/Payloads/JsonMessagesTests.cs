@@ -200,7 +200,7 @@ public sealed class JsonMessagesTests : IDisposable
         Assert.Equal(
             $"{Here}Unregistered cannot be sent, because a registration is missing. To send it, add \"CretoAkka.Tests\" to the list"
             + $" creto.session.messages, or call RegisterMessage<{Here}Unregistered>()"
-            + " on all nodes. Or, if no peer lies, set creto.session.trusted-peers = on, on all nodes.",
+            + " on all nodes. Or, if plain Akka.Remote carries it and no peer lies, set creto.session.trusted-peers = on, on all nodes.",
             Refusal(codec, new Unregistered(1)));
 
         codec.Register(messages => messages.With(typeof(Unregistered)));

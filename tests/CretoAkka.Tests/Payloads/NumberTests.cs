@@ -45,7 +45,6 @@ public sealed class NumberTests : CodecTest
                 typeof(Order<>).MakeGenericType(number.GetType()), number, Node.DeadLetters)!;
             Assert.False(trusting.TryWrite(sent, isPlain: false, out _, out var refusal));
             Assert.Contains($"would lose its {number.GetType()}.", refusal, StringComparison.Ordinal);
-            Assert.DoesNotContain("trusted-peers", Refusal(sent), StringComparison.Ordinal);
         });
     }
 
