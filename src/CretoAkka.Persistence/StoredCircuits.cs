@@ -127,7 +127,7 @@ internal readonly record struct SnapshotFlaw(string Reason, bool IsLater = false
 /// <param name="Cause">Why the circuit opened. Stored as a string, because a later version may add causes.</param>
 /// <param name="LastFailure">The kind of the last failure before the circuit opened, also stored as a string.</param>
 /// <param name="IsSessionSilent">Whether a failure of the peer's session opened the circuit.</param>
-/// <param name="AllowsEarlyProbes">Whether calls may probe early. Versions before 1.9.0 do not store it.</param>
+/// <param name="AllowsEarlyProbes">Whether calls may probe early. Older snapshots lack it.</param>
 internal sealed record StoredCircuit(
     string Peer, double Left, int Trips, string Cause, string LastFailure, bool IsSessionSilent,
     bool AllowsEarlyProbes = false)

@@ -10,16 +10,12 @@ internal sealed class PayloadReader(ExtendedActorSystem system, MessageFormats f
     /// Reads a message, or returns null and gives the reason as a clause for the log. The reason may quote text from a
     /// malicious peer.
     /// </summary>
-    public object? Read(in Payload payload, out string? refusal)
-    {
-        if (DualPayload.CheckedFormOf(payload) is not { } checkedForm)
-            return ReadForm(payload, depth: 0, isNested: false, out refusal);
-        return ReadForm(checkedForm, depth: 0, isNested: true, out refusal)
-            ?? (trustsPeers ? ReadForm(payload, depth: 0, isNested: false, out refusal) : null);
-    }
+    public object? Read(in Payload payload, out string? refusal) =>
+        ReadAt(payload, depth: 0, out refusal);
 
-    private object? ReadForm(in Payload payload, int depth, bool isNested, out string? refusal)
+    private object? ReadAt(in Payload payload, int depth, out string? refusal)
     {
+        var isNested = depth > 0;
         try
         {
             var message = payload.Serializer == PayloadCodec.JsonMessage
@@ -95,7 +91,7 @@ internal sealed class PayloadReader(ExtendedActorSystem system, MessageFormats f
             return new(null);
         else if (NestedMessage.Read(data) is not { } nested)
             refusal = "its content is cut off";
-        else if (ReadForm(nested, depth, isNested: true, out refusal) is { } content)
+        else if (ReadAt(nested, depth, out refusal) is { } content)
             return new(content);
         return null;
     }

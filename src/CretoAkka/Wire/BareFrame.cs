@@ -10,15 +10,15 @@ namespace CretoAkka.Wire;
 /// </summary>
 internal readonly struct BareFrame
 {
-    private readonly CretoSerializer _serializer;
     private readonly string _manifest;
     private readonly object _content; // A frame is written in place, and any other message is copied from its bytes.
 
-    public BareFrame(ISessionMessage message, CretoSerializer serializer)
+    public BareFrame(ISessionMessage message)
     {
-        (_serializer, _manifest) = (serializer, serializer.Manifest(message));
-        _content = message as Frame ?? (object)serializer.ToBinary(message);
-        Length = 1 + _manifest.Length + (_content is Frame frame ? serializer.SizeOf(frame) : ((byte[])_content).Length);
+        _manifest = CretoSerializer.Shared.Manifest(message);
+        _content = message as Frame ?? (object)CretoSerializer.Shared.ToBinary(message);
+        Length = 1 + _manifest.Length
+            + (_content is Frame frame ? CretoSerializer.SizeOf(frame) : ((byte[])_content).Length);
     }
 
     public int Length { get; }
@@ -36,7 +36,7 @@ internal readonly struct BareFrame
         bytes[0] = (byte)_manifest.Length;
         var body = bytes[(1 + Encoding.ASCII.GetBytes(_manifest, bytes[1..]))..];
         if (_content is Frame frame)
-            _serializer.Write(frame, body);
+            CretoSerializer.Write(frame, body);
         else
             ((byte[])_content).CopyTo(body);
     }

@@ -12,7 +12,7 @@ namespace CretoAkka.Wire;
 /// Serializes the messages between nodes with protocol buffers. Each kind of message has its own manifest.
 /// </summary>
 /// <remarks>Akka creates this serializer from its type name in <c>reference.conf</c>.</remarks>
-/// <param name="system">The actor system. May be null in tests that only compare bytes.</param>
+/// <param name="system">The actor system, which is not needed.</param>
 internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerWithStringManifest(system!)
 {
     /// <summary>The number by which Akka finds this serializer.</summary>
@@ -32,10 +32,8 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
     private const string AuthenticatedDetouredManifest = "DC";
     private const string OpenLaneManifest = "L";
 
-    // Whether this serializer imitates a node of the next wire version.
-    private bool IsNext => NextVersion.IsImitatedBy(system);
-
-    private ReadOnlySpan<byte> Extra => IsNext ? NextVersion.Field : [];
+    /// <summary>The serializer for messages that do not pass Akka.Remote.</summary>
+    public static CretoSerializer Shared { get; } = new(null);
 
     /// <inheritdoc/>
     public override int Identifier => Number;
@@ -56,7 +54,6 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
         UnknownSession => UnknownSessionManifest,
         RelayedMessage => RelayManifest,
         OpenLane => OpenLaneManifest,
-        Unknown when IsNext => NextVersion.Manifest,
         _ => throw new ArgumentException($"{o.GetType()} is not a message of a session.", nameof(o)),
     };
 
@@ -70,7 +67,6 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
         UnknownSession m => Encode(WireMapping.ToWire(m)),
         RelayedMessage m => Encode(WireMapping.ToWire(m)),
         OpenLane m => Encode(WireMapping.ToWire(m)),
-        Unknown m when IsNext => Encode(NextVersion.HeaderOf(m)),
         AuthenticatedFrame m => m.Bytes.ToArray(),
         AuthenticatedAcknowledged m => m.Bytes.ToArray(),
         PrimaryReport m => Encode(WireMapping.ToWire(m), m.Key),
@@ -81,13 +77,13 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
     };
 
     /// <summary>Returns the length that <see cref="Write"/> needs for a frame.</summary>
-    public int SizeOf(Frame frame) => FrameCodec.SizeOf(frame) + TrailerSize(frame.Key);
+    public static int SizeOf(Frame frame) => FrameCodec.SizeOf(frame) + TrailerSize(frame.Key);
 
     /// <summary>Serializes a frame in place.</summary>
-    public void Write(Frame frame, Span<byte> bytes)
+    public static void Write(Frame frame, Span<byte> bytes)
     {
         FrameCodec.Write(frame, bytes);
-        Finish(bytes, frame.Key);
+        Sign(bytes, frame.Key);
     }
 
     /// <inheritdoc/>
@@ -118,36 +114,35 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
     private static SerializationException InvalidFrame() =>
         new("A message of a session cannot be read: a field of the frame is cut off or invalid.");
 
-    private byte[] Encode(Frame frame)
+    private static byte[] Encode(Frame frame)
     {
         var bytes = GC.AllocateUninitializedArray<byte>(SizeOf(frame));
         Write(frame, bytes);
         return bytes;
     }
 
-    private byte[] Encode(Acknowledged ack)
+    private static byte[] Encode(Acknowledged ack)
     {
-        var bytes = GC.AllocateUninitializedArray<byte>(AckCodec.SizeOf(ack) + Extra.Length);
+        var bytes = GC.AllocateUninitializedArray<byte>(AckCodec.SizeOf(ack));
         var writer = new FieldWriter(bytes);
         AckCodec.Write(ref writer, ack);
-        Finish(bytes, ack.Key);
+        Sign(bytes, ack.Key);
         return bytes;
     }
 
-    private byte[] Encode(IMessage message, SessionKey? key = null)
+    private static byte[] Encode(IMessage message, SessionKey? key = null)
     {
         var size = message.CalculateSize();
         var bytes = GC.AllocateUninitializedArray<byte>(size + TrailerSize(key));
         message.WriteTo(bytes.AsSpan(0, size));
-        Finish(bytes, key);
+        Sign(bytes, key);
         return bytes;
     }
 
-    private int TrailerSize(SessionKey? key) => Extra.Length + (key is null ? 0 : Mac.Trailer);
+    private static int TrailerSize(SessionKey? key) => key is null ? 0 : Mac.Trailer;
 
-    private void Finish(Span<byte> bytes, SessionKey? key)
+    private static void Sign(Span<byte> bytes, SessionKey? key)
     {
-        Extra.CopyTo(bytes[^TrailerSize(key)..]);
         if (key is not null)
             Mac.Sign(bytes, key);
     }

@@ -3,9 +3,9 @@ using CretoAkka.Wire;
 namespace CretoAkka.Tests.Wire;
 
 /// <summary>
-/// Messages that nodes of 1.9.0 have sent each other, one for each combination of fields that occurred.
+/// Messages of wire version 5, which 2.0.0 speaks, one for each combination of fields that occurred between nodes.
 /// </summary>
-/// <remarks>A line of the file has a manifest, the bytes, and the <see cref="WireText"/> that 1.9.0 read.</remarks>
+/// <remarks>A line of the file has a manifest, the bytes, and the <see cref="WireText"/> that its receiver read.</remarks>
 [Trait("Rule", "failure-detection")]
 public sealed class RecordedMessageTests
 {
@@ -13,7 +13,7 @@ public sealed class RecordedMessageTests
 
     private static readonly (string Manifest, byte[] Bytes, string Text)[] Recorded =
     [
-        .. from line in File.ReadLines(Path.Combine(WorkingCopy.Root, "tests/CretoAkka.Tests/Wire/1.9.0.tsv"))
+        .. from line in File.ReadLines(Path.Combine(WorkingCopy.Root, "tests/CretoAkka.Tests/Wire/version-5.tsv"))
            let fields = line.Split('\t')
            select (fields[0], Convert.FromBase64String(fields[1]), fields[2]),
     ];

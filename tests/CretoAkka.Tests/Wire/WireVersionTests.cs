@@ -8,8 +8,8 @@ namespace CretoAkka.Tests.Wire;
 public sealed class WireVersionTests : AuthenticNetworkTest
 {
     [Theory]
-    [InlineData(1, 4, true, "too old. Upgrade it to 1.9.0 first")]
-    [InlineData(1, 3, false, "too old. Upgrade it to 1.9.0 first")]
+    [InlineData(1, 4, true, "too old. Upgrade that node")]
+    [InlineData(1, 3, false, "too old. Upgrade that node")]
     [InlineData(7, 8, false, "too new. Upgrade this node")]
     public void A_node_without_our_version_gets_no_session_and_the_log_names_it_once_with_the_step(
         int lowest, int highest, bool hasKeys, string advice)

@@ -58,9 +58,6 @@ internal sealed record NodeContext(
     /// <summary>The peers that can answer in place of another.</summary>
     public required IStandIns StandIns { get; init; }
 
-    /// <summary>The highest wire version that this node announces.</summary>
-    public int HighestVersion { get; init; } = SessionProtocol.WireVersion;
-
     /// <summary>Passes messages between members whose direct link has failed.</summary>
     public required Carriers Carriers { get; init; }
 

@@ -21,7 +21,6 @@ internal sealed class ConnectionTransport : IPeerTransport
     private readonly List<IPeerConnection> _replaced = [];
     private readonly MessageLog _log;
     private readonly PeerId _peer;
-    private readonly CretoSerializer _serializer;
     private readonly IActorRef _answers;
     private volatile IPeerConnection? _connection;
     private volatile string _target;
@@ -31,7 +30,6 @@ internal sealed class ConnectionTransport : IPeerTransport
         ExtendedActorSystem system, MessageLog log, PeerId peer, string target, IPeerConnection? connection)
     {
         (_log, _peer, _target, _connection) = (log, peer, target, connection);
-        _serializer = new CretoSerializer(system);
         _answers = new AnswerRef(this, system.Provider);
     }
 
@@ -163,9 +161,9 @@ internal sealed class ConnectionTransport : IPeerTransport
         }
     }
 
-    private byte[] Write(ISessionMessage message)
+    private static byte[] Write(ISessionMessage message)
     {
-        var frame = new BareFrame(message, _serializer);
+        var frame = new BareFrame(message);
         var bytes = GC.AllocateUninitializedArray<byte>(frame.Length);
         frame.WriteTo(bytes);
         return bytes;

@@ -14,12 +14,11 @@ namespace CretoAkka.Transports;
 internal sealed class DirectLanes
 {
     private readonly DirectPaths _paths;
-    private readonly CretoSerializer _serializer;
     private readonly string _node;
 
     public DirectLanes(ExtendedActorSystem system, string node)
     {
-        (_paths, _serializer, _node) = (DirectPaths.Of(system), new(system), node);
+        (_paths, _node) = (DirectPaths.Of(system), node);
         // An adapter may encrypt, delay or drop Akka's bytes, and must not be bypassed. Our filter admits all frames.
         _paths.IsEnabled = !RemoteProtection.HasOtherAdapters(system.Settings.Config)
             && RemoteSends.TryObserve(system, OnSentThroughAkka);
@@ -37,7 +36,7 @@ internal sealed class DirectLanes
             return false;
         if (lane.IsNew || repeats)
             entryPoint.Tell(new OpenLane(_node, lane.Token, lane.Number), sender);
-        var frame = new BareFrame(message, _serializer);
+        var frame = new BareFrame(message);
         return path.TryWrite(lane.Number, frame.Length, frame, static (bytes, frame) => frame.WriteTo(bytes));
     }
 

@@ -12,8 +12,8 @@ internal sealed class StateTransfer(int replicas, int self)
     /// <summary>The maximum number of parts in one request. They fit into an ordinary answer of 64 KiB.</summary>
     public const int MostAsked = 3;
 
-    /// <summary>The size of an answer with eight parts, as replicas of 1.9.0 ask for, including signatures.</summary>
-    public const int AnswerBytes = 8 * (MessageLimits.Chunk + 1024);
+    /// <summary>The size of the answer to one request, including signatures.</summary>
+    public const int AnswerBytes = MostAsked * (MessageLimits.Chunk + 1024);
 
     private const int MostOwed = 16;
 

@@ -50,9 +50,6 @@ internal sealed record NodeSpec
     /// <summary>Receives circuit and quorum events. Called on an actor's thread.</summary>
     public required Action<object> OnEvent { get; init; }
 
-    /// <summary>Whether the node simulates a future protocol version.</summary>
-    public bool RehearsesUpgrade { get; init; }
-
     /// <summary>The other nodes.</summary>
     public IEnumerable<string> Peers => Group.Replicas.Where(name => name != Name);
 

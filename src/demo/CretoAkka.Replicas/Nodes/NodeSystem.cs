@@ -36,8 +36,6 @@ internal sealed class NodeSystem : IAsyncDisposable
         var gateway = system.ActorOf(GatewayProps(spec), "gateway");
         _replica = system.ActorOf(ReplicaProps(spec, mode, gateway, _links), "replica");
         ActorEnded = FirstToEndAsync(_replica, gateway);
-        if (spec.RehearsesUpgrade)
-            system.ActorOf(NextKinds.Props(spec.Keys.SignerOf(spec.Name), _links), "next-kinds");
         Gateway = new Gateway(gateway, spec.Gateway.Timeout + TimeSpan.FromSeconds(1));
     }
 
@@ -64,7 +62,6 @@ internal sealed class NodeSystem : IAsyncDisposable
             new PeerCircuitsSetup
             {
                 Authenticator = spec.Keys.AuthenticatorOf(spec.Name, spec.Peers),
-                RehearsesUpgrade = spec.RehearsesUpgrade,
                 Application = null, // Replicas have their own serializer, and peers must not send local messages.
             });
         return Over(ActorSystem.Create(spec.SystemName, setup), spec, mode);

@@ -39,9 +39,6 @@ internal sealed partial record ProcessSettings
     /// <summary>Whether Akka.Cluster is used as a sensor.</summary>
     public required bool UsesCluster { get; init; }
 
-    /// <summary>Whether the replica simulates a future protocol version.</summary>
-    public bool RehearsesUpgrade { get; init; }
-
     /// <summary>Reads the section.</summary>
     /// <param name="config">The whole configuration.</param>
     /// <param name="file">The source file, used to resolve relative paths and named in error messages.</param>
@@ -67,7 +64,6 @@ internal sealed partial record ProcessSettings
             Http = Endpoint(section),
             IsPagePublic = section.Switch("replica.http.public-page"),
             UsesCluster = section.Switch("replica.cluster"),
-            RehearsesUpgrade = section.Switch("replica.rehearse-upgrade"),
         };
         section.RefuseOtherKeys();
         return settings;

@@ -175,7 +175,6 @@ internal sealed class ReplicaSession : IAsyncDisposable
         Desk = new ReplyDesk(ClientNames.Of(ClientNames.Outside)),
         Registry = global::Prometheus.Metrics.NewCustomRegistry(),
         OnEvent = static _ => { },
-        RehearsesUpgrade = _settings.RehearsesUpgrade,
     };
 
     private PeerId? NameAt(Address address)

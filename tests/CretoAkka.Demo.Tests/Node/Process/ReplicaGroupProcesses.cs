@@ -43,9 +43,6 @@ internal sealed class ReplicaGroupProcesses : IAsyncDisposable
             File.AppendAllText(ConfigOf(name), $"replica.view-timeout = {time}\n");
     }
 
-    /// <summary>Makes a replica act like a future version after its next restart.</summary>
-    public void Upgrade(string name) => File.AppendAllText(ConfigOf(name), "replica.rehearse-upgrade = on\n");
-
     public ChildProcess this[string name] => _processes[name];
 
     public string KeysDirectory => _directory["keys"];

@@ -73,9 +73,8 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
     }
 
     [SignalFact]
-    public async Task A_rolling_restart_to_which_one_comes_back_newer_loses_nothing_and_each_ends_within_five_seconds()
+    public async Task A_rolling_restart_loses_nothing_and_each_replica_ends_within_five_seconds()
     {
-        const string newer = "node-2";
         await _group.StartAsync();
         _load = _group.Load("10m");
         await ProgressAsync("all are healthy");
@@ -89,22 +88,13 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
             Assert.Equal(0, _group[name].Summary.GetProperty("pending").GetInt64());
             Assert.True(_group[name].Summary.GetProperty("accepted").GetInt64() > 0, _group[name].AllOutput);
             await ProgressAsync($"{name} has ended");
-            if (name == newer)
-                _group.Upgrade(name);
             await _group.RestartAsync(name);
             await ServesAsync(name);
         }
 
-        // The older replicas ignored the unknown messages, and did not count them against the sender.
-        foreach (var name in _group.Names.Where(name => name != newer))
-        {
-            await Await.ThatAsync(
-                () => PassedOverAsync(name, newer).Result > 0, $"{name} passes over what it does not know", Patience);
-            Assert.Equal("Closed", await StateAsync(name, newer));
-        }
-        // Without node-1, a quorum needs all remaining replicas, including the newer one.
+        // Without node-1, a quorum needs all remaining replicas.
         await _group["node-1"].KillAsync();
-        await ProgressAsync("node-1 is killed, and the newer one votes");
+        await ProgressAsync("node-1 is killed, and the restarted ones vote");
         await _group.RestartAsync("node-1");
         await ServesAsync("node-1");
         await AssertLinearizableAsync();
@@ -341,14 +331,6 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
     private IEnumerable<string[]> Said() => _load!.Output
         .Where(line => line.Contains(" operations, ", StringComparison.Ordinal))
         .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries));
-
-    private async Task<double> PassedOverAsync(string name, string from)
-    {
-        var metrics = await _http.GetStringAsync(new Uri(_group.UrlOf(name), "/metrics"));
-        var series = $"circuit_breaker_session_anomalies_total{{peer_id=\"{from}\",kind=\"unknown-message\"}} ";
-        var line = metrics.Split('\n').Single(line => line.StartsWith(series, StringComparison.Ordinal));
-        return double.Parse(line[series.Length..], Invariant);
-    }
 
     private async Task<string?> StateAsync(string name, string of)
     {

@@ -10,7 +10,7 @@ public sealed class InsideMessagesTests
 {
     public static TheoryData<Type> Told => [
         .. new[] { typeof(ReplicaProtocol), typeof(GatewayProtocol) }.SelectMany(type => type.GetNestedTypes()),
-        .. new[] { typeof(ReplicaActor), typeof(GatewayActor), typeof(NextKinds) }
+        .. new[] { typeof(ReplicaActor), typeof(GatewayActor) }
             .SelectMany(type => type.GetNestedTypes(BindingFlags.NonPublic))
             .Where(type => !type.Name.StartsWith('<', StringComparison.Ordinal)
                 && type.Name != "Outstanding")]; // State, not a message.

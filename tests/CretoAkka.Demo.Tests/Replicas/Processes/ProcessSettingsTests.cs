@@ -30,7 +30,6 @@ public sealed class ProcessSettingsTests : IDisposable
         Assert.Equal(16, Read("replica.max-in-flight = 16").MaxInFlight);
         Assert.Equal(_directory["d"], Read("replica.data = d").Data);
         Assert.True(Read("replica.cluster = on").UsesCluster);
-        Assert.True(Read("replica.rehearse-upgrade = on").RehearsesUpgrade);
     }
 
     [Theory]

@@ -22,7 +22,7 @@ internal sealed class OutboundHandshake : IDisposable
         _keysVersion = by.KeysVersion;
         _own = by.BeginExchange();
         _handshake = new(
-            node.Name, peer.Value, nonce, node.Incarnation, MinWireVersion, node.HighestVersion, _own.PublicKey);
+            node.Name, peer.Value, nonce, node.Incarnation, MinWireVersion, WireVersion, _own.PublicKey);
     }
 
     /// <summary>The keys of the session. Null until the peer has answered.</summary>
