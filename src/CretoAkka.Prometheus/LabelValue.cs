@@ -1,5 +1,4 @@
-using System.Globalization;
-using System.Text;
+using System.Text.RegularExpressions;
 
 namespace CretoAkka.Prometheus;
 
@@ -10,51 +9,13 @@ namespace CretoAkka.Prometheus;
 /// peers could share one series. If a name contains the literal text <c>\uXXXX</c>, that backslash is escaped too, so
 /// that the name cannot collide with an escaped name.
 /// </remarks>
-internal static class LabelValue
+internal static partial class LabelValue
 {
-    private const int EscapeLength = 6;
+    [GeneratedRegex(
+        @"\p{Cc}|\\(?=u[0-9A-F]{4})|[\uD800-\uDBFF](?![\uDC00-\uDFFF])|(?<![\uD800-\uDBFF])[\uDC00-\uDFFF]",
+        RegexOptions.None, 10_000)]
+    private static partial Regex MustEscape { get; }
 
-    public static string Of(PeerId peer)
-    {
-        var name = peer.Value;
-        for (var i = 0; i < name.Length; i += Width(name, i))
-        {
-            if (MustEscape(name, i))
-                return Escape(name);
-        }
-        return name;
-    }
-
-    private static string Escape(string name)
-    {
-        var label = new StringBuilder(name.Length + EscapeLength);
-        for (var i = 0; i < name.Length; i += Width(name, i))
-        {
-            if (MustEscape(name, i))
-                label.Append(CultureInfo.InvariantCulture, $"\\u{(int)name[i]:X4}");
-            else
-                label.Append(name, i, Width(name, i));
-        }
-        return label.ToString();
-    }
-
-    private static bool MustEscape(string name, int at) =>
-        char.IsControl(name[at])
-        || (char.IsSurrogate(name[at]) && Width(name, at) == 1)
-        || IsEscape(name.AsSpan(at));
-
-    private static int Width(string name, int at) =>
-        at + 1 < name.Length && char.IsSurrogatePair(name[at], name[at + 1]) ? 2 : 1;
-
-    private static bool IsEscape(ReadOnlySpan<char> text)
-    {
-        if (text.Length < EscapeLength || text is not ['\\', 'u', ..])
-            return false;
-        foreach (var digit in text[2..EscapeLength])
-        {
-            if (!char.IsAsciiHexDigitUpper(digit))
-                return false;
-        }
-        return true;
-    }
+    public static string Of(string name) =>
+        MustEscape.Replace(name, static found => FormattableString.Invariant($"\\u{(int)found.Value[0]:X4}"));
 }

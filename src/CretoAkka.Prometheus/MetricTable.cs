@@ -6,7 +6,7 @@ namespace CretoAkka.Prometheus;
 /// <summary>The metrics of one catalogue on one registry.</summary>
 internal sealed class MetricTable<TFacts>
 {
-    private readonly Family[] _families;
+    private readonly Func<string[], ICollectorChild>[] _families;
 
     /// <summary>Registers all metrics of the catalogue.</summary>
     /// <param name="factory">Creates metrics on the registry.</param>
@@ -24,19 +24,8 @@ internal sealed class MetricTable<TFacts>
 
     public IReadOnlyList<CircuitMetric<TFacts>> Catalogue { get; }
 
-    /// <summary>Returns the catalogue indexes of either the detail metrics or the basic metrics.</summary>
-    public int[] Lines(bool areDetails) =>
-        [.. Catalogue.Index().Where(line => line.Item.IsDetail == areDetails).Select(line => line.Index)];
-
     /// <summary>Returns the series of the metric with the given catalogue index.</summary>
-    public ICollectorChild Series(int line, params string[] labels) => _families[line].Series(Labels(line, labels));
-
-    /// <summary>Removes the series with these labels, if they exist.</summary>
-    public void Remove(params string[] labels)
-    {
-        for (var i = 0; i < _families.Length; i++)
-            _families[i].Remove(Labels(i, labels));
-    }
+    public ICollectorChild Series(int line, params string[] labels) => _families[line](Labels(line, labels));
 
     /// <summary>Sets the value of a series. A null value hides a gauge until it has a value again.</summary>
     public static void Publish(ICollectorChild series, double? value)
@@ -60,21 +49,15 @@ internal sealed class MetricTable<TFacts>
         ? [.. first, .. labels.Select(label => label.Value)]
         : first;
 
-    private static Family Register(
+    private static Func<string[], ICollectorChild> Register(
         IMetricFactory factory, CircuitMetric<TFacts> metric, string[] first, bool isSilent)
     {
         string[] labels = [.. first, .. metric.Labels.Select(label => label.Name)];
         if (metric.Kind == MetricKind.Gauge)
-        {
-            var gauge = factory.CreateGauge(
-                metric.Name, metric.Help, labels, new() { SuppressInitialValue = isSilent });
-            return new(gauge.WithLabels, gauge.RemoveLabelled);
-        }
-        var counter = factory.CreateCounter(
+            return factory.CreateGauge(metric.Name, metric.Help, labels, new() { SuppressInitialValue = isSilent })
+                .WithLabels;
+        return factory.CreateCounter(
             metric.Name, metric.Help, labels,
-            new() { SuppressInitialValue = isSilent, ExemplarBehavior = ExemplarBehavior.NoExemplars() });
-        return new(counter.WithLabels, counter.RemoveLabelled);
+            new() { SuppressInitialValue = isSilent, ExemplarBehavior = ExemplarBehavior.NoExemplars() }).WithLabels;
     }
-
-    private sealed record Family(Func<string[], ICollectorChild> Series, Action<string[]> Remove);
 }

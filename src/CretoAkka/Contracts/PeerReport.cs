@@ -58,10 +58,13 @@ public sealed record PeerReport(
     /// <summary>The time that the session last gave the peer to answer. Null without a session.</summary>
     public TimeSpan? SessionTimeout { get; init; }
 
-    /// <inheritdoc cref="Metrics.PeerFacts.SentBytes"/>
+    /// <summary>
+    /// The bytes of serialized messages in the frames sent to the peer. A message that is sent again counts again.
+    /// Headers, pings and acknowledgements do not count.
+    /// </summary>
     public long SentBytes { get; init; }
 
-    /// <inheritdoc cref="Metrics.PeerFacts.ReceivedBytes"/>
+    /// <summary>Like <see cref="SentBytes"/>, for the frames received from the peer.</summary>
     public long ReceivedBytes { get; init; }
 
     /// <summary>Whether the quarantine is the peer's, so that this process is the one to restart.</summary>

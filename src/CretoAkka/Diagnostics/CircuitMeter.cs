@@ -10,10 +10,6 @@ namespace CretoAkka.Diagnostics;
 /// </summary>
 internal sealed class CircuitMeter : IDisposable
 {
-    // The same buckets as in the export to Prometheus, so that the two can be compared.
-    private static readonly double[] Buckets =
-        [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60];
-
     private readonly Meter _meter;
     private readonly Histogram<double> _latency;
     private readonly Histogram<double> _quorumAsks;
@@ -29,7 +25,7 @@ internal sealed class CircuitMeter : IDisposable
     /// <param name="facts">Returns the metrics of the node as a whole.</param>
     public CircuitMeter(string node, string instance, MetricsSettings settings, Func<NodeFacts> facts)
     {
-        _peers = new MeteredPeers(settings);
+        _peers = new(settings, [.. PeerCatalogue.All]);
         _meter = new Meter(new MeterOptions(CircuitTelemetry.Name)
         {
             Version = CircuitTelemetry.Source.Version,
@@ -39,14 +35,14 @@ internal sealed class CircuitMeter : IDisposable
         });
         _latency = _meter.CreateHistogram(
             "circuit_breaker.latency", "s", "Time until a call ended or a session's marker was acknowledged.",
-            advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = Buckets });
+            advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = PeerCatalogue.Buckets });
         _quorumAsks = _meter.CreateHistogram(
             "circuit_breaker.quorum_ask_duration", "s", "Time until a call of AskQuorum ended.",
-            advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = Buckets });
+            advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = PeerCatalogue.Buckets });
         foreach (var series in PeerCatalogue.All.Index().GroupBy(line => line.Item.Name))
         {
             int[] lines = [.. series.Select(line => line.Index)];
-            Make(series.First().Item, () => _peers.Measure(lines));
+            Make(series.First().Item, () => Measure(lines));
         }
         foreach (var series in NodeCatalogue.All.GroupBy(metric => metric.Name))
         {
@@ -56,7 +52,8 @@ internal sealed class CircuitMeter : IDisposable
     }
 
     /// <summary>Adds a peer.</summary>
-    public PeerMeter Add(PeerId peer, Func<PeerFacts> facts) => new(_latency, _peers.Add(peer, facts));
+    public PeerMeter Add(PeerId peer, Func<PeerFacts> facts) =>
+        new(_latency, _peers.Add(peer, facts).HasDetails ? peer.Value : MeteredPeers.Others);
 
     /// <summary>Removes a peer.</summary>
     public void Remove(PeerId peer) => _peers.Remove(peer);
@@ -78,14 +75,18 @@ internal sealed class CircuitMeter : IDisposable
             _meter.CreateObservableGauge(name, read, metric.Unit, metric.Help);
     }
 
-    private static IEnumerable<Measurement<double>> Measure(CircuitMetric<NodeFacts>[] metrics, NodeFacts facts)
-    {
-        foreach (var metric in metrics)
-        {
-            if (metric.Read(facts) is { } value)
-                yield return new(value, metric.Tags());
-        }
-    }
+    private IEnumerable<Measurement<double>> Measure(int[] lines) =>
+        from read in _peers.Read(lines)
+        from line in lines
+        where read.Peer.Has(PeerCatalogue.All[line])
+        select new Measurement<double>(
+            read.Values[line], PeerCatalogue.All[line].Tags().Prepend(new(PeerCatalogue.PeerLabel, read.Peer.Name)));
+
+    private static IEnumerable<Measurement<double>> Measure(CircuitMetric<NodeFacts>[] metrics, NodeFacts facts) =>
+        from metric in metrics
+        let value = metric.Read(facts)
+        where value is not null
+        select new Measurement<double>(value.Value, metric.Tags());
 
     // Converts a Prometheus name to the name of a .NET instrument, which has no suffix for the unit or the kind.
     private static string NameOf(string metric)
@@ -97,120 +98,6 @@ internal sealed class CircuitMeter : IDisposable
                 name = name[..^suffix.Length];
         }
         return name;
-    }
-}
-
-/// <summary>
-/// The peers of one meter. Thread-safe. To limit cardinality, only the first <c>max-peers</c> peers get series of their
-/// own, and only the first <c>detailed-peers</c> of those get their own series of the detail metrics too. All other
-/// measurements are merged into the series tagged <see cref="Others"/>. A merged counter keeps the counts of removed
-/// peers, so it never decreases.
-/// </summary>
-internal sealed class MeteredPeers(MetricsSettings settings)
-{
-    /// <summary>The tag value for all peers that have no value of their own.</summary>
-    public const string Others = "other";
-
-    private static readonly IReadOnlyList<CircuitMetric<PeerFacts>> Catalogue = PeerCatalogue.All;
-
-    private readonly Lock _lock = new();
-    private readonly Dictionary<PeerId, MeteredPeer> _peers = [];
-    private readonly double[] _departed = new double[Catalogue.Count];
-    private readonly int[] _members = new int[Enum.GetValues<Share>().Length];
-    private Share _maxShare = Share.Nothing;
-
-    /// <summary>Which series a peer shares with other peers.</summary>
-    private enum Share
-    {
-        Nothing = 0,
-        Details,
-        Everything,
-    }
-
-    /// <summary>Adds a peer, and returns the tag value for its latency histogram.</summary>
-    public string Add(PeerId peer, Func<PeerFacts> facts)
-    {
-        lock (_lock)
-        {
-            Remove(peer);
-            var share = ShareOfNext(peer);
-            _peers[peer] = new(peer.Value, facts, share);
-            _members[(int)share]++;
-            _maxShare = (Share)Math.Max((int)_maxShare, (int)share);
-            return share == Share.Nothing ? peer.Value : Others;
-        }
-    }
-
-    /// <summary>Removes a peer.</summary>
-    public void Remove(PeerId peer)
-    {
-        lock (_lock)
-        {
-            if (!_peers.Remove(peer, out var left))
-                return;
-            _members[(int)left.Share]--;
-            if (left.Share == Share.Nothing)
-                return;
-            var last = left.MetricsSnapshot();
-            foreach (var (i, metric) in Catalogue.Index())
-            {
-                if (metric.Kind == MetricKind.Counter && left.Shares(metric))
-                    _departed[i] += metric.Read(last) ?? 0;
-            }
-        }
-    }
-
-    /// <summary>
-    /// Returns the measurements of all peers for the metrics whose indexes in <c>PeerCatalogue.All</c> are given in
-    /// <paramref name="lines"/>.
-    /// </summary>
-    public IEnumerable<Measurement<double>> Measure(int[] lines)
-    {
-        MeteredPeer[] peers;
-        double[] departed;
-        Share maxShare;
-        lock (_lock)
-        {
-            peers = [.. _peers.Values];
-            departed = [.. _departed];
-            maxShare = _maxShare;
-        }
-        var shared = new double?[lines.Length];
-        foreach (var peer in peers)
-        {
-            var now = peer.MetricsSnapshot();
-            foreach (var (i, line) in lines.Index())
-            {
-                var metric = Catalogue[line];
-                var value = metric.Read(now) ?? 0;
-                if (!peer.Shares(metric))
-                    yield return Of(line, peer.Name, value);
-                else
-                    shared[i] = shared[i] is { } others ? metric.Merge(others, value) : value;
-            }
-        }
-        foreach (var (i, line) in lines.Index())
-        {
-            if (maxShare == Share.Everything || (maxShare == Share.Details && Catalogue[line].IsDetail))
-                yield return Of(line, Others, (shared[i] ?? 0) + departed[line]);
-        }
-    }
-
-    private Share ShareOfNext(PeerId peer)
-    {
-        var own = _members[(int)Share.Nothing] + _members[(int)Share.Details];
-        if (own >= settings.MaxPeers || peer.Value == Others)
-            return Share.Everything;
-        return _members[(int)Share.Nothing] < settings.DetailedPeers ? Share.Nothing : Share.Details;
-    }
-
-    private static Measurement<double> Of(int line, string peer, double value) => new(
-        value, Catalogue[line].Tags().Prepend(KeyValuePair.Create(PeerCatalogue.PeerLabel, (object?)peer)));
-
-    private sealed record MeteredPeer(string Name, Func<PeerFacts> MetricsSnapshot, Share Share)
-    {
-        public bool Shares(CircuitMetric<PeerFacts> metric) =>
-            Share == Share.Everything || (Share == Share.Details && metric.IsDetail);
     }
 }
 

@@ -1,7 +1,7 @@
 namespace CretoAkka.Metrics;
 
 /// <summary>What happened to a message or a call while the peer's circuit was not closed.</summary>
-public enum FallbackKind
+internal enum FallbackKind
 {
     /// <summary>The message was queued for the peer.</summary>
     Queued = 0,

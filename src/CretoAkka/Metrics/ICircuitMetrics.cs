@@ -3,7 +3,7 @@ namespace CretoAkka.Metrics;
 /// <summary>
 /// How a call or a session's health check ended. This is the <c>status</c> label of the latency histogram.
 /// </summary>
-public enum LatencyStatus
+internal enum LatencyStatus
 {
     /// <summary>The peer answered, and the answer counts as a success.</summary>
     Success = 0,
@@ -16,48 +16,32 @@ public enum LatencyStatus
 }
 
 /// <summary>
-/// Exports the metrics of all circuits to a metrics system. To use a system that the library does not support,
-/// implement this interface and pass the implementation to <see cref="PeerCircuits.ExportTo"/>.
+/// An export for <see cref="PeerCircuits.ExportTo"/>, as the package CretoAkka.Prometheus creates it. Any other metrics
+/// system reads the .NET meter of <see cref="Diagnostics.CircuitTelemetry"/>.
 /// </summary>
-/// <remarks>
-/// Implementations must be thread-safe and must not throw. <see cref="PeerCatalogue"/> and <see cref="NodeCatalogue"/>
-/// list the metrics.
-/// </remarks>
 public interface ICircuitMetrics
 {
-    /// <summary>
-    /// Starts exporting the metrics of the node as a whole. Called once, before the first peer is added. The default
-    /// does nothing.
-    /// </summary>
-    /// <param name="facts">Returns a current snapshot of the node. Any thread may call it at any time.</param>
-    void AddNode(Func<NodeFacts> facts)
+    /// <summary>Starts the export of the node as a whole. Called once, before the first peer is added.</summary>
+    internal void AddNode(Func<NodeFacts> facts)
     {
     }
 
-    /// <summary>
-    /// Records the duration of a call of <see cref="PeerCircuits.AskQuorum"/>. The default does nothing.
-    /// </summary>
-    /// <param name="duration">The time from the start of the call to its outcome.</param>
-    /// <param name="outcome">How the call ended.</param>
-    void ObserveQuorumAsk(TimeSpan duration, QuorumOutcome outcome)
+    /// <summary>Records the duration of a call of <see cref="PeerCircuits.AskQuorum"/>.</summary>
+    internal void ObserveQuorumAsk(TimeSpan duration, QuorumOutcome outcome)
     {
     }
 
-    /// <summary>Starts exporting the metrics of a peer.</summary>
+    /// <summary>Starts the export of a peer, and returns the receiver of its latencies.</summary>
     /// <param name="peer">The name of the peer.</param>
-    /// <param name="facts">
-    /// Returns a current snapshot of the peer. Any thread may call it until the peer is removed.
-    /// </param>
-    /// <returns>The object that will receive the latencies of the peer.</returns>
-    IPeerMetrics Add(PeerId peer, Func<PeerFacts> facts);
+    /// <param name="facts">Returns a snapshot of the peer. Any thread may call it until the peer is removed.</param>
+    internal IPeerMetrics? Add(PeerId peer, Func<PeerFacts> facts);
 
-    /// <summary>Stops exporting the metrics of a peer.</summary>
-    /// <param name="peer">The name of the peer.</param>
-    void Remove(PeerId peer);
+    /// <summary>Ends the export of a peer.</summary>
+    internal void Remove(PeerId peer);
 }
 
 /// <summary>Receives the latencies of one peer.</summary>
-public interface IPeerMetrics
+internal interface IPeerMetrics
 {
     /// <summary>
     /// Records the latency of a call or of a session's health check (a message that the peer must acknowledge in time).

@@ -5,7 +5,7 @@ using CretoAkka.Quorums;
 namespace CretoAkka.Metrics;
 
 /// <summary>A snapshot of the metrics that belong to the node, not to a single peer. Immutable.</summary>
-public sealed record NodeFacts
+internal sealed record NodeFacts
 {
     /// <summary>The membership, and which members are isolated.</summary>
     public required QuorumStats Quorum { get; init; }

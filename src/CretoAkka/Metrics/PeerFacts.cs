@@ -5,7 +5,7 @@ using CretoAkka.Quorums;
 namespace CretoAkka.Metrics;
 
 /// <summary>The state of one peer, and its counters since it was added. Immutable.</summary>
-public sealed record PeerFacts
+internal sealed record PeerFacts
 {
     /// <summary>The state and the counters of the peer's circuit.</summary>
     public CircuitStats Circuit { get; init; }
@@ -16,13 +16,10 @@ public sealed record PeerFacts
     /// <inheritdoc cref="PeerReport.LostMessages"/>
     public long LostMessages { get; init; }
 
-    /// <summary>
-    /// The bytes of serialized messages in the frames sent to the peer. A message that is sent again counts again.
-    /// Headers, pings and acknowledgements do not count.
-    /// </summary>
+    /// <inheritdoc cref="PeerReport.SentBytes"/>
     public long SentBytes { get; init; }
 
-    /// <summary>Like <see cref="SentBytes"/>, for the frames received from the peer.</summary>
+    /// <inheritdoc cref="PeerReport.ReceivedBytes"/>
     public long ReceivedBytes { get; init; }
 
     /// <summary>The adaptive timeout of calls to the peer.</summary>

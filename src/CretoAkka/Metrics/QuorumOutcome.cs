@@ -1,7 +1,7 @@
 namespace CretoAkka.Metrics;
 
 /// <summary>How a call of <see cref="PeerCircuits.AskQuorum"/> ended.</summary>
-public enum QuorumOutcome
+internal enum QuorumOutcome
 {
     /// <summary>The replies had the needed weight.</summary>
     Reached = 0,

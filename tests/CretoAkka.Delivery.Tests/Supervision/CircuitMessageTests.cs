@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Event;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Delivery.Tests.Support;
-using CretoAkka.Metrics;
 using CretoAkka.Peers;
 using static CretoAkka.Circuits.CircuitProtocol;
 
@@ -43,21 +42,6 @@ public sealed class CircuitMessageTests : TwoNodes
         Pass(1);
 
         Assert.Equal(Enumerable.Range(0, 600), Numbers);
-    }
-
-    [Fact]
-    public void An_Ask_that_an_open_circuit_refuses_is_counted_as_rejected()
-    {
-        var metrics = new Exporter();
-        Network.Start("a").Circuits.AddPeer("b", A.Replica);
-        A.Circuits.ExportTo(metrics);
-        A.Circuits.ForceOpen("b");
-        Network.Settle();
-
-        _ = A.Circuits.GetActor("b").Ask<int>(1);
-        Network.Settle();
-
-        Assert.Equal(1, metrics.Facts!().Fallbacks[FallbackKind.Rejected]);
     }
 
     [Fact]
@@ -184,24 +168,5 @@ public sealed class CircuitMessageTests : TwoNodes
         Network.Settle();
 
         Assert.Matches("^circuit-x{118,120}-1$", Assert.Single(A.Received.Senders).Path.Name);
-    }
-
-    private sealed class Exporter : ICircuitMetrics, IPeerMetrics
-    {
-        public Func<PeerFacts>? Facts { get; private set; }
-
-        public IPeerMetrics Add(PeerId peer, Func<PeerFacts> facts)
-        {
-            Facts = facts;
-            return this;
-        }
-
-        public void Remove(PeerId peer)
-        {
-        }
-
-        public void Observe(TimeSpan latency, LatencyStatus status)
-        {
-        }
     }
 }

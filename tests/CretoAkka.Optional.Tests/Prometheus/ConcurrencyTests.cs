@@ -22,7 +22,7 @@ public sealed class ConcurrencyTests
                 PeerId peer = $"peer-{worker}-{round % 5}";
                 var trips = 0L;
                 PeerFacts Facts() => Tripped(Interlocked.Increment(ref trips));
-                var series = world.Metrics.Add(peer, Facts);
+                var series = world.Metrics.Add(peer, Facts)!;
                 series.Observe(TimeSpan.FromMilliseconds(1), LatencyStatus.Success);
                 steady.Series.Observe(TimeSpan.FromMilliseconds(1), LatencyStatus.Success);
                 if (round % 2 == 0)

@@ -29,7 +29,7 @@ public sealed class LifetimeTests
         world.Metrics.ObserveQuorumAsk(TimeSpan.FromSeconds(2), QuorumOutcome.Timeout);
 
         Assert.Equal("2", await world.Value("circuit_breaker_quorum_ask_duration_seconds_sum{outcome=\"timeout\"}"));
-        world.Metrics.Dispose();
+        world.Dispose();
         Assert.Empty(await world.Samples());
     }
 
@@ -116,7 +116,7 @@ public sealed class LifetimeTests
     public async Task Switched_off_nothing_is_exported()
     {
         using var world = new World(enabled: false);
-        world.Add("a").Series.Observe(TimeSpan.FromSeconds(1), LatencyStatus.Success);
+        Assert.Null(world.Add("a").Series);
 
         Assert.Equal("", await world.Scrape());
     }

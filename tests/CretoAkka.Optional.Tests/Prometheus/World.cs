@@ -30,12 +30,12 @@ internal sealed class World : IDisposable
 
     public CollectorRegistry Registry { get; }
 
-    public PrometheusCircuitMetrics Metrics { get; }
+    public ICircuitMetrics Metrics { get; }
 
     public FakeCircuit Add(PeerId peer)
     {
         var circuit = new FakeCircuit();
-        circuit.Series = Metrics.Add(peer, () => circuit.Facts);
+        circuit.Series = Metrics.Add(peer, () => circuit.Facts)!;
         return circuit;
     }
 
@@ -58,7 +58,7 @@ internal sealed class World : IDisposable
         return line?[(series.Length + 1)..];
     }
 
-    public void Dispose() => Metrics.Dispose();
+    public void Dispose() => ((IDisposable)Metrics).Dispose();
 }
 
 /// <summary>A circuit whose metric values the test sets.</summary>

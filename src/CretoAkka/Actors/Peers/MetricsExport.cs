@@ -9,10 +9,6 @@ namespace CretoAkka.Peers;
 /// Exports each peer to the .NET meter, and to one metrics system that the application can set. Peers are added and
 /// removed under the lock of the peer table. The other members are thread-safe.
 /// </summary>
-/// <remarks>
-/// Peers can be added while a message is being handled. An exception from the metrics system is therefore only logged,
-/// so that it cannot disturb the circuits.
-/// </remarks>
 internal sealed class MetricsExport(CircuitMeter? meter, ILoggingAdapter log)
 {
     private readonly long[] _quorumAsks = new long[Enum.GetValues<QuorumOutcome>().Length];
@@ -23,28 +19,23 @@ internal sealed class MetricsExport(CircuitMeter? meter, ILoggingAdapter log)
     public Counts<QuorumOutcome> QuorumAsks => Enum.GetValues<QuorumOutcome>().Aggregate(
         default(Counts<QuorumOutcome>), (all, kind) => all.Plus(kind, Volatile.Read(ref _quorumAsks[(int)kind])));
 
-    /// <summary>Starts the export to a metrics system.</summary>
+    /// <summary>Starts the export to a metrics system, with the peers that exist.</summary>
     /// <exception cref="InvalidOperationException">A metrics system is already set.</exception>
-    public void To(ICircuitMetrics metrics, Func<NodeFacts> facts)
+    public void To(ICircuitMetrics metrics, Func<NodeFacts> facts, IEnumerable<CircuitGate> gates)
     {
         if (_metrics is not null)
             throw new InvalidOperationException("The circuits of this actor system are already exported.");
-        metrics.AddNode(facts); // If this throws, _metrics stays null and the caller may try again.
+        metrics.AddNode(facts);
         _metrics = metrics;
+        foreach (var gate in gates)
+            Add(gate);
     }
 
     /// <summary>Starts the export of a peer.</summary>
     public void Add(CircuitGate gate)
     {
-        gate.Latency.Meter ??= meter?.Add(gate.Peer.Id, () => SnapshotOf(gate));
-        try
-        {
-            gate.Latency.Metrics = _metrics?.Add(gate.Peer.Id, () => SnapshotOf(gate));
-        }
-        catch (Exception e) when (e is not OutOfMemoryException)
-        {
-            log.Warning(e, "Circuit {Peer} is not exported: the metrics system failed", gate.Peer.Id);
-        }
+        gate.Latency.Meter ??= meter?.Add(gate.Peer.Id, gate.MetricsSnapshot);
+        gate.Latency.Metrics = _metrics?.Add(gate.Peer.Id, gate.MetricsSnapshot);
     }
 
     /// <summary>Ends the export of a peer.</summary>
@@ -53,32 +44,22 @@ internal sealed class MetricsExport(CircuitMeter? meter, ILoggingAdapter log)
         gate.Latency.Metrics = null;
         gate.Latency.Meter = null;
         meter?.Remove(gate.Peer.Id);
-        try
-        {
-            _metrics?.Remove(gate.Peer.Id);
-        }
-        catch (Exception e) when (e is not OutOfMemoryException)
-        {
-            log.Warning(e, "Circuit {Peer} was not removed from the metrics: the metrics system failed", gate.Peer.Id);
-        }
+        _metrics?.Remove(gate.Peer.Id);
     }
 
     /// <summary>Counts and times a call of <c>AskQuorum</c>.</summary>
     public void OnQuorumAsk(QuorumOutcome outcome, TimeSpan duration)
     {
         Interlocked.Increment(ref _quorumAsks[(int)outcome]);
+        _metrics?.ObserveQuorumAsk(duration, outcome);
         try
         {
             meter?.ObserveQuorumAsk(duration, outcome);
-            _metrics?.ObserveQuorumAsk(duration, outcome);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             if (Interlocked.Exchange(ref _hasQuorumAskFailed, 1) == 0)
-                log.Warning(e, "The duration of AskQuorum is not exported: the metrics system failed");
+                log.Warning(e, "The duration of AskQuorum is not exported: a listener of the meter failed");
         }
     }
-
-    private static PeerFacts SnapshotOf(CircuitGate gate) =>
-        gate.Via is null ? gate.MetricsSnapshot() : gate.MetricsSnapshot() with { IsDetoured = true };
 }

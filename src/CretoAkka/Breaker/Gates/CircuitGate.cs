@@ -785,6 +785,7 @@ internal sealed class CircuitGate : ICircuitView
             return _counters.MetricsSnapshot(StatsLocked(AdvanceTimeLocked()), this.LatencyStats.Timeout) with
             {
                 IsClient = IsClient,
+                IsDetoured = this.Via is not null,
                 NextCallTimeout = this.NextCallTimeout,
                 SessionTimeout = Latency.SessionTimeout,
             };

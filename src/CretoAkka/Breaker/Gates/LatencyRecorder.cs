@@ -186,22 +186,14 @@ internal sealed class LatencyRecorder
     /// <summary>Passes a latency to the metrics, without keeping a sample.</summary>
     public void Observe(TimeSpan latency, LatencyStatus status)
     {
-        try
-        {
-            Metrics?.Observe(latency, status);
-        }
-        catch (Exception e) when (e is not OutOfMemoryException)
-        {
-            // A metrics system that fails must not fail the call that it observes.
-        }
+        Metrics?.Observe(latency, status);
         try
         {
             Meter?.Observe(latency, status);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            // A failing meter listener must not fail the call either. The two try blocks are separate so that a failure
-            // in one exporter does not skip the other.
+            // A listener of the meter that fails must not fail the call that it observes.
         }
     }
 

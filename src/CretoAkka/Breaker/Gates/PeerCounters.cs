@@ -48,10 +48,10 @@ internal sealed class PeerCounters
     /// <inheritdoc cref="PeerReport.LostMessages"/>
     public long LostMessages => Interlocked.Read(ref _lost);
 
-    /// <inheritdoc cref="PeerFacts.SentBytes"/>
+    /// <inheritdoc cref="PeerReport.SentBytes"/>
     public long SentBytes => Interlocked.Read(ref _sentBytes);
 
-    /// <inheritdoc cref="PeerFacts.ReceivedBytes"/>
+    /// <inheritdoc cref="PeerReport.ReceivedBytes"/>
     public long ReceivedBytes => Interlocked.Read(ref _receivedBytes);
 
     /// <summary>Counts a frame for the peer. Thread-safe.</summary>

@@ -89,30 +89,6 @@ public sealed class HandlerFaultTests : VirtualNetworkTest
     }
 
     [Fact]
-    public void A_metrics_system_that_throws_changes_nothing_but_what_it_counts()
-    {
-        var (a, b) = Joined();
-        a.Circuits.ExportTo(new Failing(1)); // Accepts one peer, and then throws.
-        b.Circuits.AddPeer(A, VirtualNode.AddressOf("a"));
-        a.Circuits.Send(B, 1);
-        Network.Start("c", TestSettings.Of(Peer)).Circuits.AddPeer(A, VirtualNode.AddressOf("a")); // a hears of c
-        a.Circuits.AddPeer("d", VirtualNode.AddressOf("d"));
-        Network.Pass(Ms(1000));
-        Assert.Equal(1, a.Circuits.GetMessages(B).Ledger.Delivered);
-        Assert.Equal(3, a.Circuits.GetStats().Count);
-
-        CutUntilOpen(a);
-        Cut(false);
-        Network.PassUntil(() => a.Circuits.GetState(B) == CircuitState.Closed, OpenTimeout);
-        Assert.True(a.Circuits.RemovePeer(B));
-        a.Circuits.AddPeer(B, VirtualNode.AddressOf("b"));
-        a.Circuits.Send(B, 2);
-        Network.Pass(Ms(500));
-        Assert.Equal([1, 2], b.Received.Messages);
-        Assert.Empty(a.Errors);
-    }
-
-    [Fact]
     public async Task A_classifier_that_throws_gives_its_probe_back_and_the_session_closes_the_circuit()
     {
         // The session takes two permits at once.
@@ -131,17 +107,5 @@ public sealed class HandlerFaultTests : VirtualNetworkTest
         Network.PassUntil(() => a.Circuits.GetState(B) == CircuitState.Closed, 2 * OpenTimeout);
         Network.Pass(Ms(500));
         Assert.Equal(1, a.Circuits.GetMessages(B).Ledger.Delivered);
-    }
-
-    private sealed class Failing(int takes) : ICircuitMetrics, IPeerMetrics
-    {
-        private int _left = takes;
-
-        public IPeerMetrics Add(PeerId peer, Func<PeerFacts> facts) =>
-            _left-- > 0 ? this : throw new NotSupportedException("add");
-
-        public void Remove(PeerId peer) => throw new NotSupportedException("remove");
-
-        public void Observe(TimeSpan latency, LatencyStatus status) => throw new NotSupportedException("observe");
     }
 }

@@ -67,19 +67,6 @@ public class PeerChurnSpec : CircuitTestKit
     }
 
     [Fact]
-    public void A_metrics_system_that_throws_costs_no_peer()
-    {
-        Circuits.ExportTo(new Broken());
-        Assert.True(Circuits.TryAcquire(Node2, out var permit));
-        Assert.Equal(CompletionReply.Recorded, Circuits.Complete(permit, Outcome.Success));
-        Assert.True(Circuits.RemovePeer(Node2));
-
-        Fail(Node2, 3);
-        ExpectMsg<CircuitOpened>();
-        ExpectNoMsg(TimeSpan.Zero);
-    }
-
-    [Fact]
     public async Task Peers_that_come_and_go_under_calls_leave_no_call_behind()
     {
         using var done = new CancellationTokenSource();
@@ -122,12 +109,5 @@ public class PeerChurnSpec : CircuitTestKit
     {
         Circuits.Supervisor.Tell(new Identify(1), TestActor);
         return ExpectMsg<ActorIdentity>().Subject.Path.Uid;
-    }
-
-    private sealed class Broken : ICircuitMetrics
-    {
-        public IPeerMetrics Add(PeerId peer, Func<PeerFacts> facts) => throw new InvalidOperationException("add");
-
-        public void Remove(PeerId peer) => throw new InvalidOperationException("remove");
     }
 }

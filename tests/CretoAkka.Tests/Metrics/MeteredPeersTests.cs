@@ -1,8 +1,7 @@
 using CretoAkka.Core.Circuits;
-using CretoAkka.Diagnostics;
 using CretoAkka.Metrics;
 
-namespace CretoAkka.Tests.Diagnostics;
+namespace CretoAkka.Tests.Metrics;
 
 /// <summary>Which peers get their own tag, and on which metrics.</summary>
 [Trait("Rule", "names")]
@@ -13,7 +12,8 @@ public sealed class MeteredPeersTests
 
     private static readonly PeerFacts Facts = new() { Circuit = new CircuitStats { Trips = 2, Neutral = 3 } };
 
-    private readonly MeteredPeers _peers = new(new() { Enabled = true, MaxPeers = 2, DetailedPeers = 1 });
+    private readonly MeteredPeers _peers = new(
+        new() { Enabled = true, MaxPeers = 2, DetailedPeers = 1 }, [.. PeerCatalogue.All]);
 
     [Fact]
     public void Peers_share_detail_series_beyond_the_detail_limit_and_all_series_beyond_the_peer_limit()
@@ -44,12 +44,12 @@ public sealed class MeteredPeersTests
     }
 
     private string[] Add(params string[] names) =>
-        [.. names.Select(name => _peers.Add(name, static () => Facts))];
+        [.. names.Select(name => _peers.Add(name, static () => Facts).HasDetails ? name : "other")];
 
     private IEnumerable<(string Peer, int Value)> Measure(string name)
     {
-        int[] lines = [.. PeerCatalogue.All.Index().Where(line => line.Item.Name == name).Select(line => line.Index)];
-        return _peers.Measure(lines)
-            .Select(one => ((string)one.Tags.ToArray().Single(tag => tag.Key == "peer_id").Value!, (int)one.Value));
+        var (line, metric) = PeerCatalogue.All.Index().Single(line => line.Item.Name == name);
+        return _peers.Read([line]).Where(read => read.Peer.Has(metric))
+            .Select(read => (read.Peer.Name, (int)read.Values[line]));
     }
 }
