@@ -13,7 +13,7 @@ internal sealed class AbsentMembers(PeerCircuits circuits, IWithTimers sensor)
     /// <summary>Removes a peer that is not in the cluster, now or as soon as it is no longer a member.</summary>
     public void RemoveUnlessDeclared(PeerId peer)
     {
-        if (circuits.IsDeclaredMember(peer))
+        if (circuits.Parts.Members.IsDeclaredMember(peer))
             sensor.Timers.StartSingleTimer(new Due(peer), new Due(peer), CheckInterval);
         else
             circuits.RemovePeer(peer);

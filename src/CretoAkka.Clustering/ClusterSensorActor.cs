@@ -43,7 +43,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
         (_circuits, _options) = (circuits, options);
         _table = new(_circuits.Self, _cluster.SelfAddress, NameOf);
         _absent = new(circuits, this);
-        _successors = new(NameOfMember, _circuits.IsDeclaredMember);
+        _successors = new(NameOfMember, _circuits.Parts.Members.IsDeclaredMember);
         _early = new(circuits, _absent, this);
         _leaving = new(_early.RemoveUnlessRestarted, this);
         ReceiveChange<CurrentClusterState>(OnSnapshot);
@@ -172,7 +172,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
     private void BeginAddingPeers()
     {
         _circuits.Cluster.Sensor = Self;
-        foreach (var gate in _circuits.PeerNames.Select(_circuits.Find))
+        foreach (var gate in _circuits.Parts.Peers.Names.Select(_circuits.Find))
         {
             if (gate?.Peer is { Origin: { Address: { } address, Cluster.Roles: { } roles } } peer)
                 AddEarly(peer, new(address, roles));
@@ -203,7 +203,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
 
     // A declared member keeps the address of its old process after that has left the table.
     private bool IsElsewhere(PeerId peer, Address address) => _table.IsElsewhere(peer, address)
-        || (_circuits.IsDeclaredMember(peer) && _table.At(address) != peer
+        || (_circuits.Parts.Members.IsDeclaredMember(peer) && _table.At(address) != peer
             && _circuits.Find(peer)?.Peer.Address is { } kept && ActorPath.Parse(kept).Address != address);
 
     private void AddEarly(Peer peer, ClusterNode node)
@@ -300,7 +300,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
             var retry = _cluster.Settings.RetryUnsuccessfulJoinAfter ?? _cluster.Settings.SeedNodeTimeout;
             Timers.StartSingleTimer(peer, new StillDown(peer), JoinAttempts * retry);
             _circuits.Hint(peer, PeerHint.MayBeGone);
-            if (_circuits.IsDeclaredMember(peer))
+            if (_circuits.Parts.Members.IsDeclaredMember(peer))
                 Leave(removed.Member.UniqueAddress, hasStopped: true); // It stays a peer while it is declared.
         }
     }
@@ -347,7 +347,7 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
 
     private void DeclareMembers()
     {
-        if (_options.DeclaresMembers && _table.IsMember && _circuits.SetMembersOfCluster(_table.Members) is { } epoch)
+        if (_options.DeclaresMembers && _table.IsMember && _circuits.Parts.Members.SetMembersOfCluster(_table.Members) is { } epoch)
             _log.Info("Members of epoch {Epoch}: {Members}", epoch, string.Join(", ", _table.Members));
     }
 

@@ -21,8 +21,8 @@ internal sealed class EarlyPeers(PeerCircuits circuits, AbsentMembers absent, IW
     /// <remarks>The peer still counts against <c>max-unknown-peers</c>. A declared member is never moved.</remarks>
     public void Add(Peer peer, string address)
     {
-        var mayMove = Contains(peer) && !circuits.IsDeclaredMember(peer.Id);
-        if ((!peer.TakesMessages || mayMove) && circuits.TrySetAddress(peer, address))
+        var mayMove = Contains(peer) && !circuits.Parts.Members.IsDeclaredMember(peer.Id);
+        if ((!peer.TakesMessages || mayMove) && circuits.Parts.Peers.Addresses.TryMove(peer, address))
             Watch(peer.Id, address);
     }
 

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Configuration.Hocon;
 using Akka.DependencyInjection;
 using Akka.Event;
 using Akka.Hosting;
@@ -176,11 +175,7 @@ public static class CircuitBreakerHostingExtensions
         var reference = TlsDefaults.IsOn(earlier)
             ? CretoConfiguration.Reference.WithValue(TlsDefaults.Switch, "on")
             : CretoConfiguration.Reference;
-        var akka = new HoconObject();
-        akka.Items["akka"] = reference.ToConfig().GetValue("akka");
-        var root = new HoconValue();
-        root.AppendValue(akka);
-        return new Config(new HoconRoot(root));
+        return reference.ToConfigOf("akka");
     }
 }
 

@@ -69,7 +69,7 @@ internal sealed class HttpHealthChecks(
         if (EndpointsOf(gate) is { } known)
             known.Add(endpoint);
         else if (gate.Peer.HealthCheck is null)
-            circuits.SetHealthCheck(gate, new Endpoints(endpoint).Begin);
+            circuits.Parts.HealthChecks.Set(gate, new Endpoints(endpoint).Begin);
     }
 
     /// <summary>Warns once if a peer that is called through the gRPC interceptor has no checks.</summary>
@@ -90,10 +90,10 @@ internal sealed class HttpHealthChecks(
     public void Stop()
     {
         _isStopped = true;
-        foreach (var gate in circuits.PeerNames.Select(circuits.Find).OfType<CircuitGate>())
+        foreach (var gate in circuits.Parts.Peers.Names.Select(circuits.Find).OfType<CircuitGate>())
         {
             if (EndpointsOf(gate)?.Current.Owner._isStopped is true)
-                circuits.SetHealthCheck(gate, null);
+                circuits.Parts.HealthChecks.Set(gate, null);
         }
     }
 

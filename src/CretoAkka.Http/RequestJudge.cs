@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using Akka.Event;
 using CretoAkka.Calls;
+using CretoAkka.Core;
 using CretoAkka.Http.Bodies;
 
 namespace CretoAkka.Http;
@@ -18,7 +19,7 @@ internal sealed class RequestJudge(PeerCircuitHandlerOptions options, ClientCall
     // A shorter Retry-After keeps the early probes, or the peer would be cut off for many times as long as it asked.
     private static readonly TimeSpan MaxBriefAbsence = TimeSpan.FromSeconds(10);
 
-    private int _hasLoggedRedirect;
+    private readonly Once _once = new();
 
     /// <summary>Returns whether a request has gone on to another host. A redirect changes the request's URI.</summary>
     /// <remarks>A different port counts as another host, unless the redirect also changes the scheme.</remarks>
@@ -88,7 +89,7 @@ internal sealed class RequestJudge(PeerCircuitHandlerOptions options, ClientCall
     {
         if (!IsRedirected(request, uri) && !RequestWitness.IsOfOtherHost(error, uri))
             return Outcome.Failure;
-        if (Interlocked.Exchange(ref _hasLoggedRedirect, 1) == 0)
+        if (_once.IsFirst())
             calls.Log.Info(
                 "A request to {Peer} went on to another host and failed there. Such a failure does not count for the "
                 + "peer. If a handler changes the address, add that handler before PeerCircuitHandler",

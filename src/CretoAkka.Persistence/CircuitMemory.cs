@@ -35,8 +35,8 @@ public static class CircuitMemory
         var store = SnapshotStores.Start(system, settings, $"store-of-{name}");
         var restoration = new Restoration();
         var memory = system.SystemActorOf(
-            MemoryActor.Props(circuits.Memory, store, $"{circuits.Self}/{name}", TimeOf(system), restoration), name);
-        ShutdownTasks.Get(system).Add(phase => phase.Ask(memory, MemoryActor.SaveNow.Instance, SaveTimeout));
+            MemoryActor.Props(circuits.Parts.Memory, store, $"{circuits.Self}/{name}", TimeOf(system), restoration), name);
+        ShutdownTasks.Get(system).Add(phase => phase.Ask(memory, new MemoryActor.SaveNow(), SaveTimeout));
         if (!restoration.Wait(settings.RestoreTimeout))
             system.Log.Error(
                 "The stored circuits are not loaded after {Timeout}. Until they are, quarantined peers get messages "

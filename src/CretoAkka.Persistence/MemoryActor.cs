@@ -167,7 +167,7 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
         events.Subscribe(Self, typeof(CircuitProtocol.IEvent));
         events.Subscribe(Self, typeof(QuorumProtocol.IEvent));
         events.Subscribe(Self, typeof(InstanceEvent));
-        Timers.StartPeriodicTimer(Check.Instance, Check.Instance, CheckInterval);
+        Timers.StartPeriodicTimer(new Check(), new Check(), CheckInterval);
         OnChange(); // Save at once, in case the latest snapshot is damaged or has no checksum.
     }
 
@@ -185,15 +185,15 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
             return;
         if (_isLastAttempt)
         {
-            _shutdown.Tell(SaveNow.Instance);
+            _shutdown.Tell(new SaveNow());
             _shutdown = null;
             _isLastAttempt = false;
         }
-        else if (_shutdown is not null || (_mayHaveChanged && !Timers.IsTimerActive(PauseOver.Instance)))
+        else if (_shutdown is not null || (_mayHaveChanged && !Timers.IsTimerActive(new PauseOver())))
         {
             _mayHaveChanged = false;
             _isLastAttempt = _shutdown is not null;
-            Timers.StartSingleTimer(PauseOver.Instance, PauseOver.Instance, MinPause);
+            Timers.StartSingleTimer(new PauseOver(), new PauseOver(), MinPause);
             SaveNext();
         }
     }
@@ -262,7 +262,7 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
 
     private (SnapshotMetadata Metadata, string? Key) EndSave()
     {
-        Timers.Cancel(NoAnswer.Instance);
+        Timers.Cancel(new NoAnswer());
         var ended = _saving!.Value;
         _saving = null;
         return ended;
@@ -271,36 +271,24 @@ internal sealed class MemoryActor : ReceiveActor, IWithTimers
     private void Request(object request)
     {
         _store.Tell(request);
-        Timers.StartSingleTimer(NoAnswer.Instance, NoAnswer.Instance, AnswerTimeout);
+        Timers.StartSingleTimer(new NoAnswer(), new NoAnswer(), AnswerTimeout);
     }
 
     private void BackOff()
     {
-        Timers.Cancel(NoAnswer.Instance);
-        Timers.StartSingleTimer(PauseOver.Instance, PauseOver.Instance, _backoff);
+        Timers.Cancel(new NoAnswer());
+        Timers.StartSingleTimer(new PauseOver(), new PauseOver(), _backoff);
         _backoff = 2 * _backoff < MaxBackoff ? 2 * _backoff : MaxBackoff;
     }
 
     /// <summary>Asks for a final save before the node stops. The actor replies with the same message.</summary>
-    internal sealed class SaveNow : INoSerializationVerificationNeeded
-    {
-        public static readonly SaveNow Instance = new();
-    }
+    internal sealed record SaveNow : INoSerializationVerificationNeeded;
 
-    private sealed class Check
-    {
-        public static readonly Check Instance = new();
-    }
+    private sealed record Check;
 
-    private sealed class PauseOver
-    {
-        public static readonly PauseOver Instance = new();
-    }
+    private sealed record PauseOver;
 
-    private sealed class NoAnswer
-    {
-        public static readonly NoAnswer Instance = new();
-    }
+    private sealed record NoAnswer;
 }
 
 /// <summary>Lets the thread that starts the circuits wait until the stored state is in force. Thread-safe.</summary>

@@ -4,25 +4,17 @@ using Prometheus;
 namespace CretoAkka.Prometheus;
 
 /// <summary>The metrics of one catalogue on one registry.</summary>
-internal sealed class MetricTable<TFacts>
+/// <param name="factory">Creates metrics on the registry.</param>
+/// <param name="catalogue">The metrics to register.</param>
+/// <param name="common">The labels that every metric gets before its own, such as <c>peer_id</c>.</param>
+/// <param name="isSilent">Whether a series is absent before its first value, instead of showing 0.</param>
+internal sealed class MetricTable<TFacts>(
+    IMetricFactory factory, IReadOnlyList<CircuitMetric<TFacts>> catalogue, string[] common, bool isSilent = false)
 {
-    private readonly Func<string[], ICollectorChild>[] _families;
+    private readonly Func<string[], ICollectorChild>[] _families =
+        [.. catalogue.Select(metric => Register(factory, metric, common, isSilent))];
 
-    /// <summary>Registers all metrics of the catalogue.</summary>
-    /// <param name="factory">Creates metrics on the registry.</param>
-    /// <param name="catalogue">The metrics to register.</param>
-    /// <param name="labels">
-    /// The names of the labels that every metric gets before its own labels, such as <c>peer_id</c>.
-    /// </param>
-    /// <param name="isSilent">Whether a series is absent before its first value, instead of showing 0.</param>
-    public MetricTable(
-        IMetricFactory factory, IReadOnlyList<CircuitMetric<TFacts>> catalogue, string[] labels, bool isSilent = false)
-    {
-        Catalogue = catalogue;
-        _families = [.. catalogue.Select(metric => Register(factory, metric, labels, isSilent))];
-    }
-
-    public IReadOnlyList<CircuitMetric<TFacts>> Catalogue { get; }
+    public IReadOnlyList<CircuitMetric<TFacts>> Catalogue { get; } = catalogue;
 
     /// <summary>Returns the series of the metric with the given catalogue index.</summary>
     public ICollectorChild Series(int line, params string[] labels) => _families[line](Labels(line, labels));

@@ -59,7 +59,7 @@ public sealed class SocketTransport : Transport
     internal SocketTransport(ActorSystem system, Config config, TimeProvider time)
     {
         (System, Config, _time) = (system, config, time);
-        _settings = new TransportSettings(system.Settings.Config, config);
+        _settings = TransportSettings.Read(system.Settings.Config, config);
         _log = new TransportLog(Logging.GetLogger(system, typeof(SocketTransport)), time);
         _sockets = new SocketFactory(_settings, _log.BufferIsRefused);
         _dialler = new Dialler(_sockets, time);
@@ -121,7 +121,7 @@ public sealed class SocketTransport : Transport
     /// <exception cref="ConfigurationException">The node would not start.</exception>
     internal static void Check(Config root)
     {
-        var settings = new TransportSettings(root, root.GetConfig(TransportSettings.Section));
+        var settings = TransportSettings.Read(root, root.GetConfig(TransportSettings.Section));
         settings.RefuseUnsupported();
         if (settings.Ssl is { } ssl)
             _ = new TlsCredentials(

@@ -4,99 +4,75 @@ using Akka.Configuration;
 namespace CretoAkka.Sockets;
 
 /// <summary>The section <c>akka.remote.dot-netty.tcp</c>, read as the DotNetty transport reads it. Immutable.</summary>
-internal sealed class TransportSettings
+internal sealed class TransportSettings(Config root, Config tcp)
 {
     public const string Section = "akka.remote.dot-netty.tcp";
 
     private const int MinFrameSize = 32_000;
 
-    private readonly string? _unsupported;
+    private readonly string? _unsupported =
+        !"tcp".Equals(tcp.GetString("transport-protocol", "tcp"), StringComparison.OrdinalIgnoreCase)
+            ? "transport-protocol"
+            : Switch(tcp, "enable-backwards-compatibility") ? "enable-backwards-compatibility" : null;
 
-    /// <summary>Reads the settings.</summary>
-    /// <param name="root">The configuration of the actor system.</param>
-    /// <param name="section">The transport's section.</param>
-    /// <exception cref="ConfigurationException">A value is invalid.</exception>
-    public TransportSettings(Config root, Config section)
-    {
-        // Akka still lets the section of DotNetty's predecessor override every setting, including those of TLS.
-        var tcp = root.GetConfig("akka.remote.helios.tcp") is { } helios ? helios.WithFallback(section) : section;
-        var isTcp = "tcp".Equals(tcp.GetString("transport-protocol", "tcp"), StringComparison.OrdinalIgnoreCase);
-        _unsupported = !isTcp ? "transport-protocol"
-            : Switch(tcp, "enable-backwards-compatibility") ? "enable-backwards-compatibility"
-            : null;
-        Hostname = Text(tcp, "hostname") ?? "0.0.0.0";
-        Port = Number(tcp, "port", 2552);
-        PublicHostname = Text(tcp, "public-hostname") ?? Hostname;
-        PublicPort = Number(tcp, "public-port", 0) is > 0 and var port ? port : null;
-        DnsFamily = Switch(tcp, "dns-use-ipv6") ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork;
-        EnforcesFamily = Switch(tcp, "enforce-ip-family");
-        Backlog = Number(tcp, "backlog", 4096);
-        NoDelay = Switch(tcp, "tcp-nodelay", true);
-        KeepAlive = Switch(tcp, "tcp-keepalive", true);
-        SharesPort = string.Equals(tcp.GetString("tcp-reuse-addr"), "on", StringComparison.OrdinalIgnoreCase);
-        SendBufferSize = Size(tcp, "send-buffer-size");
-        ReceiveBufferSize = Size(tcp, "receive-buffer-size");
-        ConnectionTimeout = Duration(tcp, "connection-timeout", TimeSpan.FromSeconds(15));
-        AcknowledgementTimeout = Duration(tcp, "acknowledgement-timeout", TimeSpan.Zero);
-        CloseTimeout = root.GetTimeSpan("akka.remote.flush-wait-on-shutdown", TimeSpan.FromSeconds(2));
-        LogsTraffic = Switch(tcp, "log-transport");
-        Ssl = Switch(tcp, "enable-ssl") ? tcp.GetConfig("ssl") ?? Config.Empty : null;
-        AuthorityFile = tcp.HasPath(TlsSettings.AuthorityKey) ? Text(tcp, TlsSettings.AuthorityKey) ?? "" : null;
-        Framing = new Framing(
-            Size(tcp, "maximum-frame-size") ?? 128_000,
-            IsBigEndian: Choice(tcp, "byte-order", "little-endian", "big-endian") == "big-endian");
-        if (Framing.MaxLength < MinFrameSize)
-            throw Invalid("maximum-frame-size", tcp.GetString("maximum-frame-size"), "at least 32000b");
-    }
+    public string Hostname { get; } = Text(tcp, "hostname") ?? "0.0.0.0";
 
-    public string Hostname { get; }
+    public int Port { get; } = Number(tcp, "port", 2552);
 
-    public int Port { get; }
-
-    public string PublicHostname { get; }
+    public string PublicHostname { get; } = Text(tcp, "public-hostname") ?? Text(tcp, "hostname") ?? "0.0.0.0";
 
     /// <summary>The port that peers dial, or null if they dial the port that this node listens on.</summary>
-    public int? PublicPort { get; }
+    public int? PublicPort { get; } = Number(tcp, "public-port", 0) is > 0 and var port ? port : null;
 
     /// <summary>The address family to which host names are resolved.</summary>
-    public AddressFamily DnsFamily { get; }
+    public AddressFamily DnsFamily { get; } =
+        Switch(tcp, "dns-use-ipv6") ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork;
 
     /// <summary>Whether all sockets use <see cref="DnsFamily"/>.</summary>
-    public bool EnforcesFamily { get; }
+    public bool EnforcesFamily { get; } = Switch(tcp, "enforce-ip-family");
 
-    public int Backlog { get; }
+    public int Backlog { get; } = Number(tcp, "backlog", 4096);
 
-    public bool NoDelay { get; }
+    public bool NoDelay { get; } = Switch(tcp, "tcp-nodelay", true);
 
-    public bool KeepAlive { get; }
+    public bool KeepAlive { get; } = Switch(tcp, "tcp-keepalive", true);
 
     /// <summary>Whether other processes may listen on the same port. A restart does not need that.</summary>
-    public bool SharesPort { get; }
+    public bool SharesPort { get; } =
+        string.Equals(tcp.GetString("tcp-reuse-addr"), "on", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>The size of a socket's send buffer, or null for the operating system's default.</summary>
-    public int? SendBufferSize { get; }
+    public int? SendBufferSize { get; } = Size(tcp, "send-buffer-size");
 
     /// <summary>The size of a socket's receive buffer, or null for the operating system's default.</summary>
-    public int? ReceiveBufferSize { get; }
+    public int? ReceiveBufferSize { get; } = Size(tcp, "receive-buffer-size");
 
     /// <summary>How long it may take to open a connection, including the TLS handshake.</summary>
-    public TimeSpan ConnectionTimeout { get; }
+    public TimeSpan ConnectionTimeout { get; } = Duration(tcp, "connection-timeout", TimeSpan.FromSeconds(15));
 
     /// <summary>How long the peer's machine may leave packets unacknowledged. Zero means no limit.</summary>
-    public TimeSpan AcknowledgementTimeout { get; }
+    public TimeSpan AcknowledgementTimeout { get; } = Duration(tcp, "acknowledgement-timeout", TimeSpan.Zero);
 
     /// <summary>How long a closing connection may take to send its remaining frames.</summary>
-    public TimeSpan CloseTimeout { get; }
+    public TimeSpan CloseTimeout { get; } =
+        root.GetTimeSpan("akka.remote.flush-wait-on-shutdown", TimeSpan.FromSeconds(2));
 
-    public bool LogsTraffic { get; }
+    public bool LogsTraffic { get; } = Switch(tcp, "log-transport");
 
     /// <summary>The section <c>ssl</c>, or null if TLS is off.</summary>
-    public Config? Ssl { get; }
+    public Config? Ssl { get; } = Switch(tcp, "enable-ssl") ? tcp.GetConfig("ssl") ?? Config.Empty : null;
 
     /// <summary>Null only if the key is missing. A blank value must fail, and not admit every authority.</summary>
-    public string? AuthorityFile { get; }
+    public string? AuthorityFile { get; } =
+        tcp.HasPath(TlsSettings.AuthorityKey) ? Text(tcp, TlsSettings.AuthorityKey) ?? "" : null;
 
-    public Framing Framing { get; }
+    public Framing Framing { get; } = FramingOf(tcp);
+
+    /// <summary>Reads the transport's section of the configuration of an actor system.</summary>
+    /// <remarks>Akka still lets the section of DotNetty's predecessor override every setting, also of TLS.</remarks>
+    /// <exception cref="ConfigurationException">A value is invalid.</exception>
+    public static TransportSettings Read(Config root, Config section) =>
+        new(root, root.GetConfig("akka.remote.helios.tcp")?.WithFallback(section) ?? section);
 
     /// <summary>Throws if there is a setting that only DotNetty can honour.</summary>
     public void RefuseUnsupported()
@@ -121,6 +97,11 @@ internal sealed class TransportSettings
     /// <summary>Returns the sentence that says what a key of this section needs.</summary>
     public static string Expected(string key, string? value, string expected) =>
         $"{Section}.{key} is '{value}'; expected {expected}.";
+
+    private static Framing FramingOf(Config tcp) =>
+        (Size(tcp, "maximum-frame-size") ?? 128_000) is >= MinFrameSize and var size
+            ? new(size, IsBigEndian: Choice(tcp, "byte-order", "little-endian", "big-endian") == "big-endian")
+            : throw Invalid("maximum-frame-size", tcp.GetString("maximum-frame-size"), "at least 32000b");
 
     private static bool Switch(Config tcp, string key, bool otherwise = false) =>
         Read(tcp, key, "on or off", () => tcp.GetBoolean(key, otherwise));

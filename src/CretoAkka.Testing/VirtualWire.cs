@@ -29,9 +29,6 @@ public sealed class VirtualWire
     /// </summary>
     internal Func<object, IEnumerable<object>> Carries { get; set; } = static message => [message];
 
-    /// <summary>Whether sending throws an exception at the sender.</summary>
-    internal bool Throws { get; set; }
-
     /// <summary>Whether resolving the address throws an exception at the sender.</summary>
     internal bool ResolveThrows { get; set; }
 }

@@ -25,10 +25,10 @@ public readonly record struct PeerCircuit
     public CircuitState State => Stats.State;
 
     /// <summary>The state and the counters of the circuit.</summary>
-    public CircuitStats Stats => _circuits.GateForQuery(Peer).Stats();
+    public CircuitStats Stats => _circuits.Parts.Peers.Peek(Peer).Stats();
 
     /// <summary>The latest latencies of the peer, and the timeout that applies to its calls now.</summary>
-    public LatencyStats Latency => _circuits.GateForQuery(Peer).LatencyStats;
+    public LatencyStats Latency => _circuits.Parts.Peers.Peek(Peer).Timeouts.Stats;
 
     /// <summary>The number of messages that wait for the peer, and the outcomes of earlier messages.</summary>
     public MessageStats Messages => _circuits.GetMessages(Peer);

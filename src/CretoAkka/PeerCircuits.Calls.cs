@@ -13,10 +13,8 @@ namespace CretoAkka;
 /// </content>
 public sealed partial class PeerCircuits
 {
-    private readonly CheckActors _checkActors;
-
     /// <summary>Runs the requests of HTTP and gRPC clients.</summary>
-    internal ClientCalls Clients { get; }
+    internal ClientCalls Clients => Parts.Clients;
 
     /// <summary>
     /// Calls a peer: runs <paramref name="operation"/> if the peer's circuit admits the call, and ends the call at its
@@ -285,14 +283,8 @@ public sealed partial class PeerCircuits
     /// });
     /// </code>
     /// </example>
-    public void SetHealthCheck(PeerId peer, Func<CancellationToken, Task<bool>>? check)
-    {
-        var gate = _peers.Hold(peer);
-        if (check is not null && gate.Peer.IsPinged)
-            throw new ArgumentException(
-                $"Peer '{peer}' has a session, so the library pings it and it needs no health check.", nameof(peer));
-        SetHealthCheck(gate, check is null ? null : () => new FunctionCheckRun(check));
-    }
+    public void SetHealthCheck(PeerId peer, Func<CancellationToken, Task<bool>>? check) =>
+        Parts.HealthChecks.Set(peer, check);
 
     /// <summary>
     /// Returns the latest latencies and the timeout for one kind of call to a peer. If there was no such call yet, the
@@ -304,25 +296,9 @@ public sealed partial class PeerCircuits
     public LatencyStats GetLatencyStats(PeerId peer, string kind)
     {
         ArgumentNullException.ThrowIfNull(kind);
-        var gate = GateForQuery(peer);
+        var gate = _peers.Peek(peer);
         var isShared = kind.Length == 0 || gate.Calls.Kinds.All.Length == CallKinds.Max;
-        return gate.StatsOf(gate.Calls.Kinds.Find(kind) ?? (isShared ? gate.Latency : new(gate.Peer.Settings)));
-    }
-
-    /// <summary>
-    /// Sets the health check of a known peer. Unlike the public overload, this one does not protect a peer that was
-    /// added on first use from eviction.
-    /// </summary>
-    internal void SetHealthCheck(CircuitGate gate, Func<ICheckRun>? check)
-    {
-        if (check is not null && gate.Peer.HealthCheck is { } running)
-        {
-            running.Begin = check;
-            return;
-        }
-        var actor = check is null ? null : _checkActors.TryCreate(HealthCheckActor.Props(gate, _peers, _calls));
-        gate.Peer.HealthCheck = actor is null ? null : new(check!, actor);
-        actor?.Tell(new HealthCheckActor.Begin(), ActorRefs.NoSender);
+        return gate.Timeouts.StatsOf(gate.Calls.Kinds.Find(kind) ?? (isShared ? gate.Latency : new(gate.Peer.Settings)));
     }
 
     // Thrown to the caller at once: a missing operation is the caller's mistake, not a failure of the peer.

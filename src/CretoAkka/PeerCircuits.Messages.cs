@@ -3,12 +3,13 @@ using Akka.Actor;
 using CretoAkka.Circuits;
 using CretoAkka.Payloads;
 using CretoAkka.Peers;
+using CretoAkka.Sessions;
 using CretoAkka.Transports;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka;
 
-/// <content>One-way messages. The library numbers them, and the peer's library acknowledges them.</content>
+/// <content>One-way messages, and the application's own connections that may carry them.</content>
 public sealed partial class PeerCircuits
 {
     /// <summary>
@@ -40,15 +41,8 @@ public sealed partial class PeerCircuits
     /// </para>
     /// </remarks>
     /// <exception cref="ArgumentNullException">The message is null.</exception>
-    public void Send(PeerId peer, object payload, MessageTraits? traits = null)
-    {
-        var gate = _slots.IsClosed ? null : _peers.Find(peer);
-        if (gate is null)
-            Tell(peer, new Send(peer, payload, traits) { Route = Route.OfCaller() });
-        else if (traits is not null || gate.Peer.OwnTransport is not LocalTransport local
-            || !BarePayload.TryTell(gate.Peer.Actor, local, payload))
-            gate.Peer.Send(new Send(peer, payload, traits) { Route = Route.OfCaller() });
-    }
+    public void Send(PeerId peer, object payload, MessageTraits? traits = null) =>
+        Parts.Sender.Send(peer, payload, traits);
 
     /// <summary>
     /// Waits until the peer's queue has room, and then sends a message as <see cref="Send"/> does. Await the result to
@@ -77,13 +71,8 @@ public sealed partial class PeerCircuits
     /// </exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public ValueTask SendAsync(
-        PeerId peer, object payload, MessageTraits? traits = null, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(payload);
-        var gate = peer.Value.Length > 0 && !_slots.IsClosed ? _peers.TryGetOrAdd(peer, PeerUse.Send) : null;
-        var message = new Send(peer, payload, traits) { Route = Route.OfCaller() };
-        return _sender.SendAsync(message, gate, Supervisor, cancellationToken);
-    }
+        PeerId peer, object payload, MessageTraits? traits = null, CancellationToken cancellationToken = default) =>
+        Parts.Sender.SendAsync(peer, payload, traits, cancellationToken);
 
     /// <inheritdoc cref="SendAsync(PeerId, object, MessageTraits, CancellationToken)"/>
     public ValueTask SendAsync(PeerId peer, object payload, CancellationToken cancellationToken) =>
@@ -107,7 +96,7 @@ public sealed partial class PeerCircuits
     /// </param>
     /// <exception cref="ArgumentNullException">The message is null.</exception>
     public void Relay(PeerId peer, object payload, MessageTraits? traits = null) =>
-        Tell(peer, new Relay(peer, payload, traits));
+        Parts.Sender.Tell(peer, new Relay(peer, payload, traits));
 
     /// <summary>
     /// Sends a message to every peer that can receive messages: peers with an address or a connection, and peers that
@@ -119,26 +108,11 @@ public sealed partial class PeerCircuits
     /// type apply, or else <c>MessageTraits.Default</c>.
     /// </param>
     /// <exception cref="ArgumentNullException">The message is null.</exception>
-    public void Broadcast(object payload, MessageTraits? traits = null) => SendToAll(payload, traits, Route.OfCaller());
+    public void Broadcast(object payload, MessageTraits? traits = null) =>
+        Parts.Sender.Broadcast(payload, traits, Route.OfCaller());
 
     void IPeerCommands.Broadcast(object payload, MessageTraits? traits, Route? route) =>
-        SendToAll(payload, traits, route);
-
-    private void SendToAll(object payload, MessageTraits? traits, Route? route)
-    {
-        ArgumentNullException.ThrowIfNull(payload);
-        var serializeOnce = new SerializeOnce(_node.Codec, payload);
-        var isForNobody = true;
-        // Tell the open circuits first. The current pool thread next runs the actor that was told last, so that actor
-        // should belong to a circuit that can send at once.
-        foreach (var gate in _peers.Gates.Where(g => g.Peer.TakesMessages).OrderBy(g => g.Circuit.AdmitsFreely))
-        {
-            isForNobody = false;
-            gate.Peer.Send(new Send(gate.Peer.Id, payload, traits) { SerializeOnce = serializeOnce, Route = route });
-        }
-        if (isForNobody)
-            _node.MessageLog.BroadcastToNobody(payload, Supervisor);
-    }
+        Parts.Sender.Broadcast(payload, traits, route);
 
     /// <summary>
     /// Declares that the protocol no longer needs the instances of a lane up to <paramref name="instance"/>. Waiting
@@ -154,7 +128,7 @@ public sealed partial class PeerCircuits
     public void AdvanceWatermark(string lane, long instance)
     {
         ArgumentNullException.ThrowIfNull(lane);
-        _peers.AdvanceWatermark(new AdvanceWatermark(lane, instance));
+        _peers.Actors.AdvanceWatermark(new AdvanceWatermark(lane, instance));
     }
 
     /// <summary>
@@ -170,7 +144,7 @@ public sealed partial class PeerCircuits
     /// </param>
     /// <exception cref="ArgumentNullException">The function is null.</exception>
     public void DeclareTraits<T>(Func<T, MessageTraits> traits)
-        where T : notnull => _node.Traits.Declare(traits);
+        where T : notnull => Parts.Context.Traits.Declare(traits);
 
     /// <summary>
     /// Allows the records of an assembly to be sent and received without a serializer of their own. Register them on
@@ -199,8 +173,8 @@ public sealed partial class PeerCircuits
     public void RegisterMessages(Assembly assembly)
     {
         ArgumentNullException.ThrowIfNull(assembly);
-        _node.Codec.Register(messages => messages.With(assembly));
-        _registrations.CheckSoon(MessageTable.Empty.With(assembly).Types);
+        Parts.Context.Codec.Register(messages => messages.With(assembly));
+        Parts.Registrations.CheckSoon(MessageTable.Empty.With(assembly).Types);
     }
 
     /// <summary>
@@ -210,8 +184,8 @@ public sealed partial class PeerCircuits
     public void RegisterMessage<T>()
         where T : notnull
     {
-        _node.Codec.Register(static messages => messages.With(typeof(T)));
-        _registrations.CheckSoon([typeof(T)]);
+        Parts.Context.Codec.Register(static messages => messages.With(typeof(T)));
+        Parts.Registrations.CheckSoon([typeof(T)]);
     }
 
     /// <summary>
@@ -225,19 +199,67 @@ public sealed partial class PeerCircuits
     /// Returns the statistics of the messages that are held until any peer can answer or relay them. In the result,
     /// <see cref="Core.Queues.PendingLedger.Forwarded"/> counts the messages that were passed to a peer.
     /// </summary>
-    public MessageStats GetHeldMessages() => _alternatives.Held;
-
-    private void Tell(PeerId peer, ICommand message)
-    {
-        if (peer.Value.Length > 0 && !_slots.IsClosed && _peers.TryGetOrAdd(peer, PeerUse.Send) is { } gate)
-            gate.Peer.Send(message);
-        else
-            Supervisor.Tell(message, ActorRefs.NoSender);
-    }
+    public MessageStats GetHeldMessages() => Parts.Alternatives.Held;
 
     /// <summary>
     /// The number of messages from other nodes that failed authentication and were dropped, summed over all claimed
     /// senders.
     /// </summary>
-    public long UnauthenticatedMessages => _node.Authentication.Dropped;
+    public long UnauthenticatedMessages => Parts.Context.Authentication.Dropped;
+
+    /// <summary>
+    /// Sends a peer's messages over a connection that the application provides, replacing any earlier connection.
+    /// Waiting messages are sent in order, and messages that were lost with the earlier connection are sent again. Adds
+    /// the peer if it is unknown.
+    /// </summary>
+    /// <remarks>
+    /// Both nodes call this method for each other, and pass each frame that arrives to
+    /// <see cref="Receive(PeerId, ReadOnlySpan{byte})"/>. The application must know who is at the other end of a
+    /// connection, for example from a certificate or from its own handshake.
+    /// </remarks>
+    /// <param name="peer">The name of the peer, as set in the peer's own <c>creto.node</c>.</param>
+    /// <param name="target">
+    /// The path of the actor that receives the messages on the peer's node, such as <c>/user/replica</c>.
+    /// </param>
+    /// <param name="connection">The connection.</param>
+    /// <exception cref="ArgumentException">
+    /// The peer has an address, or is an actor of this node, or has no session.
+    /// </exception>
+    /// <exception cref="PeerLimitException">The limit on peers is reached.</exception>
+    public void Connect(PeerId peer, string target, IPeerConnection connection)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(target);
+        Parts.Connections.Use(peer, target, connection ?? throw new ArgumentNullException(nameof(connection)));
+    }
+
+    /// <summary>
+    /// Adds a peer whose first connection is still to come. Its messages wait for that connection, or take a detour.
+    /// Does nothing if the peer already has a connection.
+    /// </summary>
+    /// <param name="peer">The name of the peer, as set in the peer's own <c>creto.node</c>.</param>
+    /// <param name="target">The path of the actor that receives the messages on the peer's node.</param>
+    /// <exception cref="ArgumentException">
+    /// The peer has an address, or is an actor of this node, or has no session.
+    /// </exception>
+    /// <exception cref="PeerLimitException">The limit on peers is reached.</exception>
+    public void ExpectConnection(PeerId peer, string target) => Parts.Connections.Use(peer, target, connection: null);
+
+    /// <summary>
+    /// Stops using a connection that was closed. If an earlier connection to the peer is still open, that connection is
+    /// used again. Otherwise the circuit opens after 100 ms, and messages wait for the next connection within the
+    /// limits of <c>creto.circuit-breaker.fallback</c>.
+    /// </summary>
+    /// <param name="peer">The name of the peer.</param>
+    /// <param name="connection">The connection that was closed.</param>
+    /// <returns>Whether the connection was in use. A connection that was replaced is no longer in use.</returns>
+    public bool Disconnect(PeerId peer, IPeerConnection connection) => Parts.Connections.Disconnect(peer, connection);
+
+    /// <summary>Handles a frame that came from a peer over a connection of the application. Thread-safe.</summary>
+    /// <param name="peer">The peer at the other end of the connection.</param>
+    /// <param name="frame">The frame, exactly as the peer passed it to its <see cref="IPeerConnection"/>.</param>
+    /// <returns>
+    /// False if the frame was dropped: it is damaged, it names another peer as its sender, or <paramref name="peer"/>
+    /// has no connection. The log gives the reason, and the caller should close the connection.
+    /// </returns>
+    public bool Receive(PeerId peer, ReadOnlySpan<byte> frame) => Parts.Connections.Receive(peer, frame);
 }

@@ -1,4 +1,6 @@
 using Akka.Actor;
+using CretoAkka.Calls;
+using CretoAkka.Circuits;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
 using CretoAkka.Gates.Calls;
@@ -9,7 +11,7 @@ using CretoAkka.Transports;
 
 namespace CretoAkka;
 
-/// <content>The peers, and the state of their circuits. Methods that only read add no peer.</content>
+/// <content>The peers, the state of their circuits, and commands for them. Queries add no peer.</content>
 public sealed partial class PeerCircuits
 {
     /// <summary>
@@ -30,26 +32,7 @@ public sealed partial class PeerCircuits
     /// The address is not an absolute actor path, or the peer was added as an actor of this node.
     /// </exception>
     /// <exception cref="PeerLimitException">The limit on peers is reached.</exception>
-    public void AddPeer(PeerId peer, string address) =>
-        SetAddress(peer, address).ChangeRole(role => role with { AddedAddress = address });
-
-    private Peer SetAddress(PeerId peer, string address)
-    {
-        ArgumentNullException.ThrowIfNull(address);
-        RemoteTransport.Parse(address);
-        var gate = _peers.Hold(peer, settings => settings with { Address = address });
-        if (gate.Peer.OwnTransport is { } own)
-            throw new ArgumentException(
-                own is LocalTransport
-                    ? $"Peer '{peer}' is an actor of this node: remove it first."
-                    : $"Peer '{peer}' has connections of the application: remove it first.",
-                nameof(peer));
-        _peers.Move(gate, address);
-        return gate.Peer;
-    }
-
-    /// <summary>Changes the address of a peer, without counting it as one that the application has added.</summary>
-    internal bool TrySetAddress(Gates.Peer peer, string address) => _peers.TryMove(peer, address);
+    public void AddPeer(PeerId peer, string address) => _peers.Addresses.Add(peer, address);
 
     /// <summary>Changes the address of a known peer.</summary>
     /// <remarks>
@@ -61,17 +44,7 @@ public sealed partial class PeerCircuits
     /// <exception cref="ArgumentException">
     /// The address is not an absolute actor path, or the peer is unknown.
     /// </exception>
-    public void UpdatePeer(PeerId peer, string address)
-    {
-        ArgumentNullException.ThrowIfNull(address);
-        var known = _peers.Known(peer).Peer;
-        if (known.Address == address)
-            known.Actor.Tell(new ChannelProtocol.AddressChanged(address, known.HasSession), ActorRefs.NoSender);
-        else
-            known = SetAddress(peer, address);
-        // An update alone does not take a peer over from the settings.
-        known.ChangeRole(role => role.AddedAddress is null ? role : role with { AddedAddress = address });
-    }
+    public void UpdatePeer(PeerId peer, string address) => _peers.Addresses.Update(peer, address);
 
     /// <summary>
     /// Adds a peer whose messages go directly to an actor, without a session. For a known peer, replaces the actor.
@@ -101,18 +74,8 @@ public sealed partial class PeerCircuits
     /// its traits. If the actor stops, messages wait in the queue until you add the peer again with a new actor.
     /// </para>
     /// </remarks>
-    public void AddPeer(PeerId peer, IActorRef target, bool onlyReportsCount)
-    {
-        ArgumentNullException.ThrowIfNull(target);
-        var gate = _peers.Hold(peer, static settings => settings with { Session = false });
-        _peers.Connect(gate, before => before switch
-        {
-            null => new LocalTransport(target, onlyReportsCount),
-            LocalTransport known => known.Use(target, onlyReportsCount),
-            _ => throw new ArgumentException(
-                $"Peer '{peer}' has connections of the application: remove it first.", nameof(peer)),
-        });
-    }
+    public void AddPeer(PeerId peer, IActorRef target, bool onlyReportsCount) =>
+        _peers.Addresses.Add(peer, target, onlyReportsCount);
 
     /// <summary>
     /// Removes a peer with its circuit, latencies and metrics. Its waiting messages are dropped with the outcome
@@ -149,16 +112,10 @@ public sealed partial class PeerCircuits
     }
 
     /// <summary>Returns a report on every peer, ordered by name.</summary>
-    public IReadOnlyList<PeerReport> GetPeers()
-    {
-        CircuitGate[] gates;
-        using (_peers.HoldStill())
-            gates = [.. _peers.Gates];
-        return [.. gates.Select(Report)];
-    }
+    public IReadOnlyList<PeerReport> GetPeers() => Parts.Reporter.All();
 
     /// <summary>Returns a report on one peer, or null if the peer is unknown.</summary>
-    public PeerReport? FindPeer(PeerId peer) => _peers.Find(peer) is { } gate ? Report(gate) : null;
+    public PeerReport? FindPeer(PeerId peer) => _peers.Find(peer) is { } gate ? Parts.Reporter.Of(gate) : null;
 
     /// <summary>Returns the state and the counters of every circuit.</summary>
     public IReadOnlyDictionary<PeerId, CircuitStats> GetStats() =>
@@ -171,14 +128,14 @@ public sealed partial class PeerCircuits
     /// </remarks>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
-    public CircuitStats GetStats(PeerId peer) => GateForQuery(peer).Stats();
+    public CircuitStats GetStats(PeerId peer) => _peers.Peek(peer).Stats();
 
     /// <summary>
     /// Returns the state of one circuit. An unknown peer is not added: see <see cref="GetStats(PeerId)"/>.
     /// </summary>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
-    public CircuitState GetState(PeerId peer) => GateForQuery(peer).Stats().State;
+    public CircuitState GetState(PeerId peer) => _peers.Peek(peer).Stats().State;
 
     /// <summary>
     /// Returns a peer's adaptive timeout, or <c>call-timeout</c> if that is set. A call that exceeds the adaptive
@@ -187,7 +144,7 @@ public sealed partial class PeerCircuits
     /// </summary>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
-    public TimeSpan GetTimeout(PeerId peer) => GateForQuery(peer).LatencyStats.Timeout;
+    public TimeSpan GetTimeout(PeerId peer) => _peers.Peek(peer).Timeouts.Stats.Timeout;
 
     /// <summary>
     /// Returns a peer's latest latencies and its <see cref="GetTimeout"/>. The latencies are updated at intervals, not
@@ -195,7 +152,7 @@ public sealed partial class PeerCircuits
     /// </summary>
     /// <param name="peer">The name of the peer.</param>
     /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
-    public LatencyStats GetLatencyStats(PeerId peer) => GateForQuery(peer).LatencyStats;
+    public LatencyStats GetLatencyStats(PeerId peer) => _peers.Peek(peer).Timeouts.Stats;
 
     /// <summary>Selects the peers that can replace a failed one, healthiest first.</summary>
     /// <remarks>
@@ -215,60 +172,110 @@ public sealed partial class PeerCircuits
         ArgumentNullException.ThrowIfNull(candidates);
         var known = candidates.Distinct().Select(_peers.Find).OfType<CircuitGate>().ToList();
         known.ForEach(gate => gate.Peer.CandidateAt = gate.Now);
-        return _alternatives.Among(known, failed);
+        return Parts.Alternatives.Among(known, failed);
     }
-
-    /// <summary>
-    /// The names of all peers. Unlike the other queries, this property does not advance the circuits to the current
-    /// time.
-    /// </summary>
-    internal IReadOnlyCollection<PeerId> PeerNames => _peers.Names;
-
-    internal PeerTable Table => _peers;
 
     internal CircuitGate? Find(PeerId peer) => _peers.Find(peer);
 
-    internal CircuitGate GateForQuery(PeerId peer) => _peers.Peek(peer) ?? throw _peers.Full(peer);
+    /// <summary>
+    /// Opens a circuit and keeps it open, whatever the peer does. Calls are refused; messages wait or are sent at a
+    /// limited rate.
+    /// </summary>
+    /// <param name="peer">The peer to isolate. It is added if it is unknown.</param>
+    /// <param name="duration">
+    /// How long the circuit stays open before it becomes half-open. Must be longer than zero. If null, the circuit
+    /// stays open until <see cref="Reset"/>.
+    /// </param>
+    /// <param name="overrideBudget">
+    /// Whether to open the circuit even if this node loses its quorum. If false, the command is refused when the peer
+    /// is reachable and this node needs it for a quorum.
+    /// </param>
+    /// <returns>Whether the command was applied. It is refused for a quarantined peer.</returns>
+    /// <exception cref="ArgumentOutOfRangeException">The duration is not longer than zero.</exception>
+    /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
+    public CommandReply ForceOpen(PeerId peer, TimeSpan? duration = null, bool overrideBudget = false) =>
+        _peers.GetOrAdd(peer, PeerUse.Call).ForceOpen(duration, overrideBudget).ToCommandReply();
 
-    private PeerReport Report(CircuitGate gate) =>
-        new(gate.Peer.Id, gate.Peer.Settings, gate.Stats(), gate.LatencyStats, gate.Peer.Counters.MessageStats)
-        {
-            Reach = gate.Reach,
-            IsClient = gate.IsClient,
-            IsActor = gate.Peer.OwnTransport is { CarriesSessions: false },
-            IsFlooding = gate.Peer.IsFlooding(gate.Now),
-            Via = gate.Via,
-            Address = gate.Peer.Address ?? gate.Peer.OwnTransport?.Target,
-            NeedsRestart = gate.Peer.Quarantine != RemoteQuarantine.None,
-            HasQuarantinedThisNode = gate.Peer.Quarantine == RemoteQuarantine.ByPeer,
-            MissingTarget = gate.Peer.Session.MissingTarget?.At(gate.Now),
-            SilentFor = SilenceOf(gate),
-            LostMessages = gate.Peer.Counters.LostMessages,
-            SentBytes = gate.Peer.Counters.SentBytes,
-            ReceivedBytes = gate.Peer.Counters.ReceivedBytes,
-            NextCallTimeout = gate.NextCallTimeout,
-            SessionTimeout = gate.Latency.SessionTimeout,
-        };
+    /// <summary>Closes a circuit and keeps it closed. Failures are counted, but do not open it.</summary>
+    /// <param name="peer">The peer. It is added if it is unknown.</param>
+    /// <param name="duration">
+    /// How long the circuit stays closed before failures can open it again. Must be longer than zero. If null, the
+    /// circuit stays closed until <see cref="Reset"/>.
+    /// </param>
+    /// <returns>Whether the command was applied. It is refused for a quarantined peer.</returns>
+    /// <exception cref="ArgumentOutOfRangeException">The duration is not longer than zero.</exception>
+    /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
+    public CommandReply ForceClose(PeerId peer, TimeSpan? duration = null) =>
+        _peers.GetOrAdd(peer, PeerUse.Call).Apply(CircuitInput.ForceClose(duration)).ToCommandReply();
 
-    // An idle peer with no outstanding request does not count as silent.
-    private TimeSpan? SilenceOf(CircuitGate gate)
+    /// <summary>
+    /// Closes a circuit and ends a forced state. Also clears the recent failures and trips, the last cause of failure,
+    /// the back-off and any suspicion.
+    /// </summary>
+    /// <remarks>
+    /// The totals in <see cref="GetStats(PeerId)"/>, the latencies, the timeout and the waiting messages are kept.
+    /// </remarks>
+    /// <param name="peer">The peer. It is added if it is unknown.</param>
+    /// <returns>Whether the command was applied. It is refused for a quarantined peer.</returns>
+    /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
+    public CommandReply Reset(PeerId peer) => _peers.GetOrAdd(peer, PeerUse.Call).Reset().ToCommandReply();
+
+    /// <summary>Reports that the peer succeeded, for work that had no permit.</summary>
+    /// <remarks>
+    /// The success counts as current. The overload with a latency also recognizes work that began before the circuit
+    /// became half-open.
+    /// </remarks>
+    /// <param name="peer">The peer. It is added if it is unknown.</param>
+    /// <returns>Whether the outcome counted.</returns>
+    /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
+    public CompletionReply RecordSuccess(PeerId peer) => _peers.GetOrAdd(peer, PeerUse.Report).Outcomes.ReportSuccess();
+
+    /// <summary>
+    /// Reports that the peer succeeded after <paramref name="latency"/>, for work that had no permit. The latency also
+    /// counts for the adaptive timeout of calls.
+    /// </summary>
+    /// <param name="peer">The peer. It is added if it is unknown.</param>
+    /// <param name="latency">How long the work took, at least zero. Also used to calculate when the work began.</param>
+    /// <returns>
+    /// Whether the outcome counted. The reply is <see cref="CompletionReply.Stale"/> if the work began before the
+    /// circuit became half-open.
+    /// </returns>
+    /// <exception cref="ArgumentOutOfRangeException">The latency is less than zero. Nothing is recorded.</exception>
+    /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
+    public CompletionReply RecordSuccess(PeerId peer, TimeSpan latency)
     {
-        var (liveness, now) = (gate.Peer.Liveness, gate.Now);
-        var lastAnswerAt = new[] { liveness.LastAckAt, gate.Latency.LastAnswer }.Max();
-        // While the circuit is open, the markers and pings of the session get no permits.
-        var lacksPermits = gate.Peer.IsPinged
-            && gate.Circuit is { State: not CircuitState.Closed, Mode: CircuitMode.Automatic };
-        var waited = now - (lacksPermits ? liveness.AskedAt : liveness.SilentSince);
-        var isOverdue = waited > (gate.Latency.Session ?? gate.Latency).Timeout
-            && waited > Settings.Session.MinTimeout;
-        var hasTripped = lastAnswerAt <= liveness.TrippedAt && gate.Circuit is
-        {
-            State: not CircuitState.Closed,
-            Mode: CircuitMode.Automatic,
-            LastFailure: FailureCause.Unacknowledged or FailureCause.Timeout or FailureCause.Disconnected,
-        };
-        // If a peer has a session, calls that time out do not show that it is silent.
-        hasTripped &= !gate.Peer.IsPinged || gate.Circuit.OpenedBy == OutcomeSource.Session;
-        return isOverdue || hasTripped ? now - lastAnswerAt : null;
+        ArgumentOutOfRangeException.ThrowIfLessThan(latency, TimeSpan.Zero);
+        return _peers.GetOrAdd(peer, PeerUse.Report).Outcomes.ReportSuccess(latency);
+    }
+
+    /// <summary>Reports that the peer failed, for work that had no permit.</summary>
+    /// <param name="peer">The peer. It is added if it is unknown.</param>
+    /// <param name="age">How long ago the failed work began. Null means just now.</param>
+    /// <param name="cause">The kind of failure.</param>
+    /// <returns>
+    /// Whether the outcome counted. The reply is <see cref="CompletionReply.Stale"/> if the work began before the
+    /// circuit became half-open.
+    /// </returns>
+    /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
+    public CompletionReply RecordFailure(
+        PeerId peer, TimeSpan? age = null, FailureCause cause = FailureCause.Reported)
+    {
+        var gate = _peers.GetOrAdd(peer, PeerUse.Report);
+        return gate.Outcomes.ReportFailure(gate.Now - age, cause);
+    }
+
+    /// <summary>
+    /// Reports a latency that the application measured. It counts for the adaptive timeouts of calls and of the
+    /// session, but is neither success nor failure.
+    /// </summary>
+    /// <param name="peer">The peer. It is added if it is unknown.</param>
+    /// <param name="latency">The measured time, at least zero.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The latency is less than zero. Nothing is recorded.</exception>
+    /// <exception cref="PeerLimitException">The peer is unknown, and no more peers may be added.</exception>
+    public void RecordLatency(PeerId peer, TimeSpan latency)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(latency, TimeSpan.Zero);
+        var gate = _peers.GetOrAdd(peer, PeerUse.Report);
+        gate.Latency.Report(gate.Peer, latency, gate.Now);
     }
 }

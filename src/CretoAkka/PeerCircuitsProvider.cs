@@ -26,7 +26,8 @@ public sealed class PeerCircuitsProvider : ExtensionIdProvider<PeerCircuits>
     internal static PeerCircuits Make(ExtendedActorSystem system, string instance)
     {
         var setup = system.Settings.Setup.Get<PeerCircuitsSetup>().GetOrElse(new PeerCircuitsSetup());
-        return new PeerCircuits(system, new SettingsSource(system, setup.Settings, instance), setup, instance);
+        var source = new SettingsSource(system, setup.Settings, instance);
+        return new(new(system, source.Read(), setup, instance, source));
     }
 }
 

@@ -28,7 +28,7 @@ public sealed class FoldersTests
         "Gates", "Latency", // Breaker
         "Logs", "Queues", "References", "Transports", "Sessions", "Channels", // Link
         "Quorums", "Fallback", "Circuits", "Peers", // Actors
-        "Calls", "Asks", "",
+        "Calls", "Asks", "Facade", "",
     ];
 
     // The released CretoConfiguration.CreateNode starts the circuits, which in turn read the configuration.

@@ -67,7 +67,7 @@ public sealed class DiallerTests(Certificates certificates) : TransportTest(cert
     {
         var system = CreateSystem();
         var warnings = new Recorder(system, typeof(Akka.Event.Warning));
-        var settings = new TransportSettings(
+        var settings = TransportSettings.Read(
             Config.Empty, $"hostname = 127.0.0.1, port = 0, {key} = 30000000b");
         var sockets = new SocketFactory(settings, new TransportLog(system.Log, Time).BufferIsRefused)
         {
@@ -84,7 +84,7 @@ public sealed class DiallerTests(Certificates certificates) : TransportTest(cert
     }
 
     private static SocketFactory Sockets(Task<IPAddress[]> answer, string settings = "") =>
-        new(new TransportSettings(Config.Empty, $"port = 0\n{settings}")) { LookUp = (_, _) => answer };
+        new(TransportSettings.Read(Config.Empty, $"port = 0\n{settings}")) { LookUp = (_, _) => answer };
 
     private static Socket Listen(string host, int port = 0)
     {

@@ -76,7 +76,7 @@ public sealed class SettingsTests(Certificates certificates) : TransportTest(cer
             $"tcp-nodelay = {value}, tcp-keepalive = {value}, send-buffer-size = 20000b, receive-buffer-size = 50000b";
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
 
-        new SocketFactory(new TransportSettings(Config.Empty, section)).Configure(socket);
+        new SocketFactory(TransportSettings.Read(Config.Empty, section)).Configure(socket);
 
         Assert.Equal(value == "on", socket.NoDelay);
         Assert.Equal(

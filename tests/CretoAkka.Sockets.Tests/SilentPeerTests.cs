@@ -72,7 +72,7 @@ public sealed class SilentPeerTests(Certificates certificates) : TransportTest(c
         using var near = new TcpClient("127.0.0.1", ((IPEndPoint)listener.LocalEndpoint).Port);
         using var far = await listener.AcceptSocketAsync();
         using var ended = new CancellationTokenSource();
-        var (settings, peer) = (new TransportSettings(Config.Empty, "port = 0"), Address.AllSystems);
+        var (settings, peer) = (TransportSettings.Read(Config.Empty, "port = 0"), Address.AllSystems);
         var watch = new StallWatch(
                 near.Client, new(new(settings), Time), settings, Time, new(NoLogger.Instance, Time))
             .RunAsync(new(peer, peer, near.GetStream(), near.GetStream(), settings), isDialled: false, ended.Token);

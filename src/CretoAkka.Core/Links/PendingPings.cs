@@ -11,23 +11,22 @@ internal sealed class PendingPings<TPermit>
     private const int MaxKept = 32;
 
     private readonly SortedDictionary<long, Ping<TPermit>> _pings = [];
-    private long _last;
 
     /// <summary>The earliest deadline of a ping, or null if no ping has a deadline.</summary>
     public TimeSpan? NextDeadline { get; private set; }
 
     /// <summary>The number of the latest ping.</summary>
-    public long Last => _last;
+    public long Last { get; private set; }
 
     /// <summary>Adds a ping that is sent now.</summary>
     /// <returns>The number of the ping.</returns>
     public long Add(in Ping<TPermit> ping)
     {
-        _pings[++_last] = ping;
+        _pings[++Last] = ping;
         while (_pings.Count > MaxKept && _pings.First() is { Value.Deadline: null } oldest)
             _pings.Remove(oldest.Key);
         Recount();
-        return _last;
+        return Last;
     }
 
     /// <summary>Returns whether a ping was sent and is not answered yet.</summary>

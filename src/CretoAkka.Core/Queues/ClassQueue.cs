@@ -23,11 +23,9 @@ internal sealed class ClassQueue<TItem>(
     private Queue<Pending<TItem>>? _excessKeyed; // Computed once a recent message was to be dropped.
     private MailboxHold _hold;
     private PendingLedger _ledger;
-    private long _bytes;
     private long _reservedBytes;
-    private bool _isBusy;
 
-    public ClassStats Stats => new(Waiting, _bytes, _inFlight.Count, _isBusy, Ledger);
+    public ClassStats Stats => new(Waiting, Bytes, _inFlight.Count, IsBusy, Ledger);
 
     public PendingLedger Ledger => _ledger with { Queued = Waiting, InFlight = _inFlight.Count };
 
@@ -43,10 +41,10 @@ internal sealed class ClassQueue<TItem>(
 
     public int InFlight => _inFlight.Count;
 
-    public long Bytes => _bytes;
+    public long Bytes { get; private set; }
 
     /// <summary>The bytes of the waiting messages, plus a fixed overhead for each.</summary>
-    public long Footprint => _bytes + ((long)Waiting * policy.MessageOverhead);
+    public long Footprint => Bytes + ((long)Waiting * policy.MessageOverhead);
 
     /// <summary>The part of <see cref="Footprint"/> that belongs to reserved messages.</summary>
     public long ReservedFootprint => _reservedBytes + ((long)_reserved.Count * policy.MessageOverhead);
@@ -79,7 +77,7 @@ internal sealed class ClassQueue<TItem>(
     /// </summary>
     public Action<TItem, bool>? WaitingChanged { get; set; }
 
-    public bool IsBusy => _isBusy;
+    public bool IsBusy { get; private set; }
 
     public ref MailboxHold Hold => ref _hold;
 
@@ -308,8 +306,8 @@ internal sealed class ClassQueue<TItem>(
     /// </summary>
     public void UpdateBusy()
     {
-        var threshold = _isBusy ? QueuePolicy.CalmBelow : QueuePolicy.BusyAbove;
-        _isBusy = Waiting > threshold * policy.MaxCount || Footprint > threshold * policy.MaxBytes;
+        var threshold = IsBusy ? QueuePolicy.CalmBelow : QueuePolicy.BusyAbove;
+        IsBusy = Waiting > threshold * policy.MaxCount || Footprint > threshold * policy.MaxBytes;
     }
 
     /// <summary>Returns whether a message is obsolete because of a newer version or a watermark.</summary>
@@ -317,7 +315,7 @@ internal sealed class ClassQueue<TItem>(
         message.Lane?.IsSuperseded(message) == true || _keys.IsSuperseded(message);
 
     // Reserved messages do not count, because their senders have waited for room and must not displace other messages.
-    private bool IsOverfull(QueueBounds bounds) => Exceeds(bounds, Droppable, _bytes - _reservedBytes);
+    private bool IsOverfull(QueueBounds bounds) => Exceeds(bounds, Droppable, Bytes - _reservedBytes);
 
     private bool Exceeds(QueueBounds bounds, int count, long bytes) => count > 1 && bounds switch
     {
@@ -389,7 +387,7 @@ internal sealed class ClassQueue<TItem>(
 
     private void Count(Pending<TItem> message, bool isWaiting)
     {
-        _bytes += isWaiting ? message.Bytes : -message.Bytes;
+        Bytes += isWaiting ? message.Bytes : -message.Bytes;
         if (!message.IsSimple && message.Label.IsReserved)
             _reservedBytes += isWaiting ? message.Bytes : -message.Bytes;
         else

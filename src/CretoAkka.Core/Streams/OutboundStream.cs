@@ -26,7 +26,6 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     private long _first = 1;
     private long _firstWanted = 1;
     private long _next = 1;
-    private long _received;
     private long _bytesAdded;
 
     // Segments below _first that the target has not confirmed yet, in order.
@@ -53,7 +52,7 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     public long After { get; private set; }
 
     /// <summary>The highest sequence number that the receiver is known to have.</summary>
-    public long Received => _received;
+    public long Received { get; private set; }
 
     /// <summary>
     /// The large message that is only partly split into chunks so far, or null if there is no such message.
@@ -75,7 +74,7 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     public bool HasUnacknowledged => _first <= Last || _open?.Count > 0;
 
     /// <summary>Whether the receiver has a message of this stream that its target has not confirmed yet.</summary>
-    public bool HasUnconfirmed => _first <= _received || _open?.Count > 0;
+    public bool HasUnconfirmed => _first <= Received || _open?.Count > 0;
 
     /// <summary>Whether the next message may pass the full window, see <see cref="WindowProbe"/>.</summary>
     public bool MayProbe => _probe.IsAllowed;
@@ -84,7 +83,7 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     public TimeSpan? ProbeDueAt => _probe.DueAt;
 
     /// <summary>Whether the stream waits for a missing target, and none of its frames is on the way.</summary>
-    public bool IsAtRest => Deferral == Deferral.NoTarget && !_isRetryInFlight && After == _received;
+    public bool IsAtRest => Deferral == Deferral.NoTarget && !_isRetryInFlight && After == Received;
 
     /// <summary>
     /// Grows when a report shows that the target has confirmed a message that was waiting for it. Chunks, replies and
@@ -108,7 +107,7 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     public long BytesInLink => PositionOf(_next) - PositionOf(_first);
 
     /// <summary>The bytes that were sent and are not known to have arrived.</summary>
-    public long BytesInTransit => PositionOf(_next) - PositionOf(_received + 1);
+    public long BytesInTransit => PositionOf(_next) - PositionOf(Received + 1);
 
     public long BytesInFlight => BytesInLink + _overtakenLoad.Bytes;
 
@@ -153,14 +152,14 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     {
         var (segments, inFlight) = Partial is null && !IsRewound
             ? (SegmentsInFlight, BytesInFlight)
-            : (_next - 1 - _received, BytesInTransit);
+            : (_next - 1 - Received, BytesInTransit);
         var fits = inFlight + bytes <= Window.Bytes(policy) && segments < Window.Messages(policy);
         return !IsPaused && !_isRetryInFlight && (fits || segments == 0 || MayProbe);
     }
 
     /// <summary>Allows a probe if the receiver has had everything for a while, and nothing was confirmed.</summary>
     public void UpdateProbe(bool isWindowFull, SessionPolicy policy, TimeSpan now) =>
-        _probe.Update(isWindowFull && _received == Last && !MayProbe, policy, now);
+        _probe.Update(isWindowFull && Received == Last && !MayProbe, policy, now);
 
     /// <summary>Returns whether less than a quarter of the window is free.</summary>
     public bool IsNearlyFull(SessionPolicy policy) =>
@@ -171,7 +170,7 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     {
         if (Partial is { Reply: ReplyKind.ToActor } partial && partial.Class == ofReply)
             return true;
-        for (var number = _lastToActor[ofReply.Index]; number > _received; number--)
+        for (var number = _lastToActor[ofReply.Index]; number > Received; number--)
         {
             if (this[number] is { IsWanted: true, Message: { Reply: ReplyKind.ToActor } reply }
                 && reply.Class == ofReply)
@@ -230,7 +229,7 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
             withdrawn = [partial];
             AbandonPartial();
         }
-        var firstMissing = Deferral == Deferral.NoTarget ? _received + 1 : _next;
+        var firstMissing = Deferral == Deferral.NoTarget ? Received + 1 : _next;
         for (var number = Last; number >= _first && (number >= firstMissing || withdrawn is not null); number--)
         {
             ref var segment = ref this[number];
@@ -248,11 +247,11 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     /// </summary>
     public IReadOnlyList<Pending<TItem>> WithdrawRevoked()
     {
-        if (Deferral != Deferral.Revoked || _received == Last
-            || this[_received + 1] is not { IsWanted: true, Offset: > 0 })
+        if (Deferral != Deferral.Revoked || Received == Last
+            || this[Received + 1] is not { IsWanted: true, Offset: > 0 })
             return [];
-        _next = _received + 1;
-        After = _received;
+        _next = Received + 1;
+        After = Received;
         _isRetryInFlight = false;
         return Withdraw(static (_, _) => true);
     }
@@ -280,14 +279,14 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     public (int Segments, long Bytes) OnReport(
         in StreamReport report, Action<Segment<TItem>, DeliveryStatus> settle, SessionPolicy policy, TimeSpan now)
     {
-        var awaited = _first <= _received ? _first : 0; // It has arrived, so only the target can be holding it up.
-        if (report.Received >= _received)
+        var awaited = _first <= Received ? _first : 0; // It has arrived, so only the target can be holding it up.
+        if (report.Received >= Received)
         {
-            for (var number = _received + 1; number <= report.Received; number++)
+            for (var number = Received + 1; number <= report.Received; number++)
                 CarriedBytes += this[number].IsChunkOfReply ? this[number].Bytes : 0;
-            _isRetryInFlight &= report.Received == _received && report.Deferral != Deferral.None;
-            (_received, Deferral) = (report.Received, report.Deferral);
-            (_next, After) = (Math.Max(_next, _received + 1), Math.Max(After, _received));
+            _isRetryInFlight &= report.Received == Received && report.Deferral != Deferral.None;
+            (Received, Deferral) = (report.Received, report.Deferral);
+            (_next, After) = (Math.Max(_next, Received + 1), Math.Max(After, Received));
         }
         var exceptions = new StatusCursor(report);
         var ended = SettleOpen(ref exceptions, report.Through, settle, now);
@@ -321,15 +320,15 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     /// </returns>
     public bool RewindIfMissing(long marker)
     {
-        var missing = _received + 1;
+        var missing = Received + 1;
         while (missing < _next && !this[missing].IsWanted)
             missing++;
         if (missing == _next || this[missing].JudgedBy > marker)
             return false;
         _next = missing;
-        After = _received;
+        After = Received;
         _isRetryInFlight = false;
-        return missing == _received + 1 && Deferral == Deferral.None;
+        return missing == Received + 1 && Deferral == Deferral.None;
     }
 
     /// <summary>

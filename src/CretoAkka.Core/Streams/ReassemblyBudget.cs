@@ -52,9 +52,6 @@ internal sealed class ReassemblyBudget(long maxBytes, TimeSpan timeout)
     private readonly List<(object Stream, int Bytes, TimeSpan AskedAt, TimeSpan Since)> _waiting = [];
     private long _reserved;
 
-    /// <summary>The bytes that unfinished messages have reserved.</summary>
-    public long Reserved => Volatile.Read(ref _reserved);
-
     /// <summary>Begins to reassemble a message. Returns null if there is no room for the message now.</summary>
     /// <param name="stream">
     /// Identifies the requesting stream, so that it keeps its position in the waiting list between attempts.

@@ -44,9 +44,6 @@ internal sealed class CircuitFeed : IDisposable
     /// </summary>
     public string Instance { get; } = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(6));
 
-    /// <summary>The number of connected clients.</summary>
-    public int Clients => _clients.Length;
-
     /// <summary>Connects a client. Returns null if the client limit is reached or the host is stopping.</summary>
     public FeedClient? Join()
     {
@@ -184,9 +181,6 @@ internal sealed class FeedClient
 
     private readonly Channel<FeedFrame> _frames = Channel.CreateBounded<FeedFrame>(
         new BoundedChannelOptions(Capacity) { FullMode = BoundedChannelFullMode.DropOldest, SingleReader = true });
-
-    /// <summary>The number of queued frames that the client has not read yet.</summary>
-    public int Waiting => _frames.Reader.Count;
 
     /// <summary>Adds a frame. Never waits.</summary>
     public void Offer(FeedFrame frame) => _frames.Writer.TryWrite(frame);

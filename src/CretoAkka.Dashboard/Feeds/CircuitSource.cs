@@ -58,8 +58,8 @@ internal sealed class CircuitSource(
                 Runbook = runbook,
                 Page = options.PagePath,
             };
-        var (peers, quorum, groups) = (found.GetPeers(), found.GetQuorum(), found.Groups.Summarize());
-        var members = QuorumJson.Of(found.Self, quorum, peers.Any(peer => peer.Stats.IsSuspected), runbook);
+        var (peers, quorum, groups) = (found.GetPeers(), found.GetQuorum(), found.Parts.Groups.Summarize());
+        var alert = groups is null ? QuorumJson.AlertOf(quorum, peers.Any(peer => peer.Stats.IsSuspected)) : null;
         var areTooManyFaulty = quorum.WeightOf(quorum.Charged) > quorum.Membership?.Rule.Faulty;
         return new NodeJson(
             found.Self.Value,
@@ -67,12 +67,12 @@ internal sealed class CircuitSource(
             [.. PeerCircuits.FindAll(found.ActorSystem).Select(one => one.Instance)],
             Running: true,
             Timeline.Now,
-            groups is null || members is null ? members : members with { Alert = null, Runbook = null },
+            quorum.Membership is { } members ? new(found.Self, quorum, members, alert, runbook) : null,
             [.. peers.Select(Read)])
         {
             Headline = PlainWords.Headline(found.Self.Value, quorum, groups, peers),
             Groups = GroupsJson.Of(groups),
-            SeemsCutOff = !quorum.IsQuorumReached && found.SeemsCutOff,
+            SeemsCutOff = !quorum.IsQuorumReached && found.Parts.Members.SeemsCutOff,
             NotReady = quorum.IsQuorumReached ? options.Readiness?.FindFault() : null,
             Runbook = runbook,
             Page = options.PagePath,
@@ -83,13 +83,11 @@ internal sealed class CircuitSource(
             var (isCharged, fault) = (quorum.Charged.Contains(peer.Peer), Timeline.EvidenceAgainst(peer.Peer));
             var (recent, evidence) = (Timeline.Recent.Of(peer), isCharged ? PlainWords.Of(fault) : null);
             var isUnsafe = areTooManyFaulty && isCharged && quorum.WeightOf([peer.Peer]) > 0;
-            return CircuitReading.Read(peer, quorum.Membership) with
+            return new(peer, quorum.Membership)
             {
                 Evidence = isCharged ? fault?.ToString() ?? "Reported" : null,
                 Trouble = Troubles.Of(peer, evidence, isUnsafe, recent, Timeline, runbook),
                 Lately = recent,
-                Via = peer.Via?.Value,
-                Client = peer.IsClient,
             };
         }
     }

@@ -94,7 +94,7 @@ internal sealed class TimelineWatcher : UntypedActor, IWithTimers
     /// <inheritdoc/>
     protected override void PreStart()
     {
-        Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, TimeSpan.Zero, RecentActivity.Interval);
+        Timers.StartPeriodicTimer(new Tick(), new Tick(), TimeSpan.Zero, RecentActivity.Interval);
         Subscribe(Context.System, Self); // A restart has ended the subscriptions.
     }
 
@@ -107,8 +107,5 @@ internal sealed class TimelineWatcher : UntypedActor, IWithTimers
             _timelines.Of(circuits.Instance).Sample(circuits.GetPeers());
     }
 
-    private sealed class Tick : IPossiblyHarmful, INoSerializationVerificationNeeded
-    {
-        public static readonly Tick Instance = new();
-    }
+    private sealed record Tick : IPossiblyHarmful, INoSerializationVerificationNeeded;
 }

@@ -108,7 +108,7 @@ internal sealed class ControlCommands(CircuitSource source, string from, DateTim
     };
 
     private static string MissingFrom(PeerCircuits circuits) =>
-        circuits.GetQuorum().Missing.Union(circuits.Groups.Summarize()?.Missing ?? []).ToList() is [_, ..] missing
+        circuits.GetQuorum().Missing.Union(circuits.Parts.Groups.Summarize()?.Missing ?? []).ToList() is [_, ..] missing
             ? $" Not reached now: {string.Join(", ", missing)}."
             : "";
 }

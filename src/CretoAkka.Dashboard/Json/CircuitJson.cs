@@ -1,128 +1,129 @@
 using CretoAkka.Core.Queues;
+using CretoAkka.Core.Quorums;
 
 namespace CretoAkka.Dashboard.Json;
 
 /// <summary>The state of a circuit, as JSON. Times are in seconds. Unknown values are null.</summary>
-internal sealed record CircuitJson
+internal sealed class CircuitJson(PeerReport report, Membership? members)
 {
-    public required string Peer { get; init; }
+    public string Peer => report.Peer.Value;
 
     /// <summary>
     /// The path of the actor that receives the messages sent to the peer. Null if the peer is used only for calls.
     /// </summary>
-    public required string? Address { get; init; }
+    public string? Address => report.Address;
 
-    public required string State { get; init; }
+    public string State => report.Stats.State.ToString();
 
-    public required string Mode { get; init; }
+    public string Mode => report.Stats.Mode.ToString();
 
-    public required string Cause { get; init; }
+    public string Cause => report.Stats.Cause.ToString();
 
-    public required bool Suspected { get; init; }
+    public bool Suspected => report.Stats.IsSuspected;
 
     /// <summary>The peer's reachability: the name of a <c>PeerReach</c>.</summary>
-    public required string Reach { get; init; }
+    public string Reach => report.Reach.ToString();
 
     /// <inheritdoc cref="PeerReport.IsClient"/>
-    public bool Client { get; init; }
+    public bool Client => report.IsClient;
 
     /// <summary>Whether the peer has no address, and no message was ever sent to it or received from it.</summary>
-    public required bool OnlyCalls { get; init; }
+    public bool OnlyCalls => report.GetsOnlyCalls;
 
     /// <summary>Whether the circuit can only close after the node or the peer has restarted.</summary>
-    public required bool NeedsRestart { get; init; }
+    public bool NeedsRestart => report.NeedsRestart;
 
     /// <summary>The member through which the peer is reached. Null if it is reached directly, or not at all.</summary>
-    public string? Via { get; init; }
+    public string? Via => report.Via?.Value;
 
     /// <summary>The time since a silent peer's last answer. Null if the peer is not silent.</summary>
-    public double? SilentFor { get; init; }
+    public double? SilentFor => report.SilentFor?.TotalSeconds;
 
     /// <summary>The peer's proven fault, or null if there is no evidence against the peer.</summary>
     public string? Evidence { get; init; }
 
     /// <summary>The weight of the peer in the membership, or 0 if the peer is not a member.</summary>
-    public required long Weight { get; init; }
+    public long Weight => members?.WeightOf(report.Peer.Value) ?? 0;
 
-    public required long Generation { get; init; }
+    public long Generation => report.Stats.Generation;
 
-    public required long Successes { get; init; }
+    public long Successes => report.Stats.Successes;
 
-    public required long Failures { get; init; }
+    public long Failures => report.Stats.Failures;
 
-    public required long Timeouts { get; init; }
+    public long Timeouts => report.Stats.Timeouts;
 
-    public required long Neutral { get; init; }
+    public long Neutral => report.Stats.Neutral;
 
-    public required long Stale { get; init; }
+    public long Stale => report.Stats.Stale;
 
-    public required long Rejected { get; init; }
+    public long Rejected => report.Stats.Rejected;
 
-    public required long Trips { get; init; }
+    public long Trips => report.Stats.Trips;
 
-    public required double SuccessRate { get; init; }
+    public double SuccessRate => report.Stats.SuccessRate;
 
-    public required double FailureRate { get; init; }
+    public double FailureRate => report.Stats.FailureRate;
 
-    public required int ConsecutiveFailures { get; init; }
+    public int ConsecutiveFailures => report.Stats.ConsecutiveFailures;
 
-    public required int FailureThreshold { get; init; }
+    public int FailureThreshold => report.Settings.Circuit.FailureThreshold;
 
-    public required int ProbesInFlight { get; init; }
+    public int ProbesInFlight => report.Stats.ProbesInFlight;
 
-    public required int HalfOpenMaxCalls { get; init; }
+    public int HalfOpenMaxCalls => report.Settings.Circuit.HalfOpenMaxCalls;
 
-    public required int ProbesSucceeded { get; init; }
+    public int ProbesSucceeded => report.Stats.ProbesSucceeded;
 
-    public required int SuccessThreshold { get; init; }
+    public int SuccessThreshold => report.Settings.Circuit.SuccessThreshold;
 
-    public required double TimeInState { get; init; }
+    public double TimeInState => report.Stats.TimeInState.TotalSeconds;
 
-    public required double? RetryAfter { get; init; }
+    public double? RetryAfter => report.Stats.RetryAfter?.TotalSeconds;
 
     /// <summary>
     /// The seconds until the circuit changes by itself, because it becomes half-open or a forced mode ends.
     /// </summary>
-    public required double? ChangesIn { get; init; }
+    public double? ChangesIn => report.Stats.ChangesIn?.TotalSeconds;
 
-    public required double? LatencyP50 { get; init; }
+    public double? LatencyP50 => report.Latency.Samples > 0 ? report.Latency.P50.TotalSeconds : null;
 
-    public required double? LatencyP99 { get; init; }
+    public double? LatencyP99 => report.Latency.Samples > 0 ? report.Latency.P99.TotalSeconds : null;
 
-    public required double Timeout { get; init; }
+    public double Timeout => report.Latency.Timeout.TotalSeconds;
 
     /// <inheritdoc cref="PeerReport.NextCallTimeout"/>
-    public required double CallTimeout { get; init; }
+    public double CallTimeout => report.NextCallTimeout.TotalSeconds;
 
     /// <inheritdoc cref="PeerReport.SessionTimeout"/>
-    public required double? SessionTimeout { get; init; }
+    public double? SessionTimeout => report.SessionTimeout?.TotalSeconds;
 
     /// <summary>Whether <see cref="Timeout"/> adapts to the latency.</summary>
-    public required bool Adaptive { get; init; }
+    public bool Adaptive => report.Settings.AdaptiveTimeout is not null;
 
-    public required int Queued { get; init; }
+    public int Queued => report.Messages.Queued;
 
-    public required long QueuedBytes { get; init; }
+    public long QueuedBytes => report.Messages.QueuedBytes;
 
-    public required int Outstanding { get; init; }
+    public int Outstanding => report.Messages.Outstanding;
 
     /// <summary>The messages that wait, and those that were sent but not acknowledged.</summary>
     public int Undelivered => Queued + Outstanding;
 
     /// <inheritdoc cref="PeerReport.LostMessages"/>
-    public required long Lost { get; init; }
+    public long Lost => report.LostMessages;
 
-    public required long Trickled { get; init; }
+    public long Trickled => report.Messages.Trickled;
 
-    public required bool Busy { get; init; }
+    public bool Busy => report.Messages.IsBusy;
 
-    public required bool Session { get; init; }
+    public bool Session => report.Messages.IsEstablished;
 
-    public required QueueJson Critical { get; init; }
+    public QueueJson Critical => new(report.Messages.Critical);
 
-    public required QueueJson Normal { get; init; }
+    public QueueJson Normal => new(report.Messages.Normal);
 
-    public required QueueJson Bulk { get; init; }
+    public QueueJson Bulk => new(report.Messages.Bulk);
 
     /// <summary>The peer's current problem, or null if the peer is healthy.</summary>
     public TroubleJson? Trouble { get; init; }
@@ -132,39 +133,25 @@ internal sealed record CircuitJson
 }
 
 /// <summary>The queue and the counters of one message class, as JSON.</summary>
-internal sealed record QueueJson
+internal sealed class QueueJson(ClassStats stats)
 {
-    public required int Waiting { get; init; }
+    public int Waiting => stats.Waiting;
 
-    public required long WaitingBytes { get; init; }
+    public long WaitingBytes => stats.WaitingBytes;
 
-    public required int InFlight { get; init; }
+    public int InFlight => stats.InFlight;
 
-    public required bool Busy { get; init; }
+    public bool Busy => stats.IsBusy;
 
-    public required long Delivered { get; init; }
+    public long Delivered => stats.Ledger.Delivered;
 
-    public required long Superseded { get; init; }
+    public long Superseded => stats.Ledger.Superseded;
 
-    public required long Expired { get; init; }
+    public long Expired => stats.Ledger.Expired;
 
-    public required long Overflowed { get; init; }
+    public long Overflowed => stats.Ledger.Overflowed;
 
-    public required long Forwarded { get; init; }
+    public long Forwarded => stats.Ledger.Forwarded;
 
-    public required long Exhausted { get; init; }
-
-    public static QueueJson Of(ClassStats stats) => new()
-    {
-        Waiting = stats.Waiting,
-        WaitingBytes = stats.WaitingBytes,
-        InFlight = stats.InFlight,
-        Busy = stats.IsBusy,
-        Delivered = stats.Ledger.Delivered,
-        Superseded = stats.Ledger.Superseded,
-        Expired = stats.Ledger.Expired,
-        Overflowed = stats.Ledger.Overflowed,
-        Forwarded = stats.Ledger.Forwarded,
-        Exhausted = stats.Ledger.Exhausted,
-    };
+    public long Exhausted => stats.Ledger.Exhausted;
 }

@@ -5,6 +5,7 @@ using CretoAkka.Gates;
 using CretoAkka.Quorums;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using static System.FormattableString;
+using static Microsoft.Extensions.Diagnostics.HealthChecks.HealthCheckResult;
 
 namespace CretoAkka.Hosting.Health;
 
@@ -17,7 +18,7 @@ internal static class CircuitHealth
 
     public static HealthCheckResult Of(PeerCircuits circuits, bool countsServices = true)
     {
-        var (peers, quorum, groups) = (circuits.GetPeers(), circuits.GetQuorum(), circuits.Groups.Summarize());
+        var (peers, quorum, groups) = (circuits.GetPeers(), circuits.GetQuorum(), circuits.Parts.Groups.Summarize());
         if (!countsServices)
             peers = [.. peers.Where(peer => !peer.GetsOnlyCalls || circuits.Find(peer.Peer) is { IsVoter: true })];
         var data = new Dictionary<string, object>(StringComparer.Ordinal)
@@ -28,11 +29,11 @@ internal static class CircuitHealth
         if (circuits.Cluster.IsWeaklyUp)
             trouble = $"{WeaklyUp} {trouble}".TrimEnd();
         if (OwnTrouble(circuits) is { } own)
-            return Unhealthy($"{own} {trouble}".TrimEnd(), data);
+            return Unhealthy($"{own} {trouble}".TrimEnd(), data: data);
         if (groups is not null)
             return OfGroups(groups, trouble, data);
         if (quorum.Membership is not { } members)
-            return trouble.Length == 0 ? Healthy("No peer is cut off.", data) : Degraded(trouble, data);
+            return WithQuorum(trouble, data);
 
         var cut = quorum.WeightOf(
             from peer in peers where peer.Reach == PeerReach.CutOff && peer.Peer != circuits.Self select peer.Peer);
@@ -41,28 +42,31 @@ internal static class CircuitHealth
             data[word] = long.CreateSaturating(weight);
         if (!quorum.IsQuorumReached)
         {
-            var advice = circuits.SeemsCutOff ? $"{QuorumWords.CutOff}. " : "";
+            var advice = circuits.Parts.Members.SeemsCutOff ? $"{QuorumWords.CutOff}. " : "";
             var reach = QuorumWords.Describe(members, reached, quorum.Missing);
-            return Unhealthy($"This node has no quorum: it {reach}. {advice}{trouble}".TrimEnd(), data);
+            return Unhealthy($"This node has no quorum: it {reach}. {advice}{trouble}".TrimEnd(), data: data);
         }
         if (cut > members.Rule.Faulty)
             return Unhealthy(
-                Invariant($"{trouble} Their weight is {cut}; the protocol tolerates {members.Rule.Faulty}."), data);
-        return trouble.Length == 0 ? Healthy("No peer is cut off.", data) : Degraded(trouble, data);
+                Invariant($"{trouble} Their weight is {cut}; the protocol tolerates {members.Rule.Faulty}."), data: data);
+        return WithQuorum(trouble, data);
     }
 
     private static HealthCheckResult OfGroups(GroupSummary groups, string trouble, Dictionary<string, object> data)
     {
         (data["groups"], data["groups-lost"]) = ((long)groups.Total, (long)groups.Lost);
         if (groups.Lost == 0)
-            return trouble.Length == 0 ? Healthy("No peer is cut off.", data) : Degraded(trouble, data);
+            return WithQuorum(trouble, data);
         var text = $"No quorum in {groups.OfAll(groups.Lost)}: {groups.LostNames}. {trouble}".TrimEnd();
-        return groups.HasAnyQuorum ? Degraded(text, data) : Unhealthy(text, data);
+        return groups.HasAnyQuorum ? Degraded(text, data: data) : Unhealthy(text, data: data);
     }
+
+    private static HealthCheckResult WithQuorum(string trouble, Dictionary<string, object> data) =>
+        trouble.Length == 0 ? Healthy("No peer is cut off.", data) : Degraded(trouble, data: data);
 
     private static string? OwnTrouble(PeerCircuits circuits) => circuits switch
     {
-        { StuckTargets: [_, ..] stuck } => $"Stuck on this node: {string.Join(", ", stuck)}.",
+        { Parts.Context.StuckTargets.Paths: [_, ..] stuck } => $"Stuck on this node: {string.Join(", ", stuck)}.",
         { Cluster.IsOutside: true } => "This node has not joined its Akka.Cluster, or has left it.",
         _ => null,
     };
@@ -133,15 +137,6 @@ internal static class CircuitHealth
 
     private static (string Word, Int128 Weight)[] Numbers(QuorumRule rule, Int128 cut, Int128 reached) =>
         [("cut-off", cut), ("tolerated", rule.Faulty), ("within-reach", reached), ("quorum", rule.Quorum)];
-
-    private static HealthCheckResult Healthy(string sentence, Dictionary<string, object> data) =>
-        HealthCheckResult.Healthy(sentence, data);
-
-    private static HealthCheckResult Degraded(string sentence, Dictionary<string, object> data) =>
-        HealthCheckResult.Degraded(sentence, data: data);
-
-    private static HealthCheckResult Unhealthy(string sentence, Dictionary<string, object> data) =>
-        HealthCheckResult.Unhealthy(sentence, data: data);
 }
 
 /// <summary>Checks the circuits of an actor system. Throws no exception, and does not start the circuits.</summary>
@@ -155,16 +150,16 @@ internal sealed class CircuitHealthCheck(ActorSystem? system, string instance, b
     public Task<HealthCheckResult> CheckHealthAsync(
         HealthCheckContext context, CancellationToken cancellationToken = default) =>
         Task.FromResult(_system is null
-            ? HealthCheckResult.Unhealthy("This host has no actor system: AddAkka adds one.")
+            ? Unhealthy("This host has no actor system: AddAkka adds one.")
             : Check(_system));
 
     private HealthCheckResult Check(ActorSystem system)
     {
         if (system.WhenTerminated.IsCompleted)
-            return HealthCheckResult.Unhealthy($"The actor system '{system.Name}' has stopped.");
+            return Unhealthy($"The actor system '{system.Name}' has stopped.");
         if (PeerCircuits.Find(system, _instance) is { } circuits)
             return CircuitHealth.Of(circuits, countsServices);
         var which = _instance.Length == 0 ? "" : $" '{_instance}'";
-        return HealthCheckResult.Unhealthy($"The circuits{which} of '{system.Name}' have not started.");
+        return Unhealthy($"The circuits{which} of '{system.Name}' have not started.");
     }
 }

@@ -13,11 +13,6 @@ namespace CretoAkka.Hosting.Layers;
 /// </summary>
 internal sealed partial class SectionLayer
 {
-    private const string Instances = "instances";
-
-    // The keys in these sections are names that the user chose. The paths are relative to the root.
-    private static readonly string[] NameSections = [Instances, "circuit-breaker.peers", "quorum.members"];
-
     // .NET's configuration ignores case, so a key such as FAILURETHRESHOLD has no word boundaries. This table maps such
     // keys to the HOCON spelling in reference.conf.
     private static readonly Lazy<Dictionary<string, string>> Segments = new(() => (
@@ -69,8 +64,8 @@ internal sealed partial class SectionLayer
     private static IEnumerable<(bool IsInstance, string Name)> NamesIn(ObjectExpression section) =>
         from field in section.Fields
         from inner in field.Value.OfType<ObjectExpression>()
-        from name in field.Key is Instances or "peers" or "members"
-            ? inner.Fields.Keys.Select(name => (field.Key == Instances, name)).Concat(NamesIn(inner))
+        from name in field.Key is InstancesReader.Section or "peers" or "members"
+            ? inner.Fields.Keys.Select(name => (field.Key == InstancesReader.Section, name)).Concat(NamesIn(inner))
             : NamesIn(inner)
         select name;
 
@@ -80,11 +75,11 @@ internal sealed partial class SectionLayer
         var inside = "";
         while (path.Length > 0)
         {
-            var isName = NameSections.Contains(inside, StringComparer.Ordinal);
+            var isName = CretoKeys.OfNode.OfNames.Contains(inside);
             if (!isName && int.TryParse(path, NumberStyles.None, CultureInfo.InvariantCulture, out var item))
                 return (key, inside, item);
             var part = isName ? Name.Match(path).Value : path.Split(':')[0];
-            var segment = isName ? Key.Quote(Spell(inside == Instances, part)) : SegmentOf(inside, part);
+            var segment = isName ? Key.Quote(Spell(inside == InstancesReader.Section, part)) : SegmentOf(inside, part);
             inside = isName ? "" : inside.Length == 0 ? segment : $"{inside}.{segment}";
             (key, path) = ($"{key}.{segment}", path[Math.Min(part.Length + 1, path.Length)..]);
         }

@@ -9,27 +9,18 @@ namespace CretoAkka.Http.Bodies;
 /// A body holds no permit, because its caller may never read it. So a request succeeds with its headers, unless the
 /// peer's latest body was cut off. The body then decides, or good headers would end every run of failures.
 /// </remarks>
-internal sealed class Download : IBodyObserver
+internal sealed class Download(CircuitGate gate, bool hasLength, Func<Exception, Outcome?>? classify) : IBodyObserver
 {
     // A body that lasts longer is a stream or a large download, and healthy servers and proxies cut those off too.
     private static readonly TimeSpan StreamAfter = TimeSpan.FromSeconds(1);
 
-    private readonly CircuitGate _gate;
-    private readonly ClientStream _outcome;
-    private readonly Func<Exception, Outcome?>? _classify;
-    private readonly TimeSpan _isStreamAt;
-    private readonly bool _hasLength;
-    private readonly bool _decides;
+    private readonly ClientStream _outcome = new(gate);
+    private readonly TimeSpan _isStreamAt = gate.Now + StreamAfter;
+    private readonly bool _decides = gate.Calls.IsLatestBodyCutOff;
     private volatile bool _isWaiting;
     private bool _hasEnded;
 
-    private Download(CircuitGate gate, bool hasLength, Func<Exception, Outcome?>? classify)
-    {
-        (_gate, _outcome, _hasLength, _classify) = (gate, new(gate), hasLength, classify);
-        (_isStreamAt, _decides) = (gate.Now + StreamAfter, gate.Calls.IsLatestBodyCutOff);
-    }
-
-    private bool IsStream => _gate.Now >= _isStreamAt;
+    private bool IsStream => gate.Now >= _isStreamAt;
 
     /// <summary>Begins to watch the body of a good response, and returns how its headers count.</summary>
     public static Outcome Watch(
@@ -56,10 +47,10 @@ internal sealed class Download : IBodyObserver
     public void OnEnd(Exception? error)
     {
         // Without a length, a body that is quiet for long may be a stream that waits for its next event.
-        if (error is null || (!_hasLength && IsStream))
+        if (error is null || (!hasLength && IsStream))
             End(Outcome.Success);
         else if (!_hasEnded)
-            End(_isWaiting && IsCutOff(error) ? _classify?.Invoke(error) ?? Outcome.Failure : Outcome.Neutral, error);
+            End(_isWaiting && IsCutOff(error) ? classify?.Invoke(error) ?? Outcome.Failure : Outcome.Neutral, error);
     }
 
     private static bool MayBeCutOff(HttpRequestMessage request, HttpResponseMessage response) =>
@@ -77,9 +68,9 @@ internal sealed class Download : IBodyObserver
         if (Interlocked.Exchange(ref _hasEnded, true) || outcome == Outcome.Neutral)
             return;
         var isCutOff = outcome == Outcome.Failure;
-        if (isCutOff || _decides || _gate.Calls.IsLatestBodyCutOff)
+        if (isCutOff || _decides || gate.Calls.IsLatestBodyCutOff)
         {
-            _gate.Calls.IsLatestBodyCutOff = isCutOff;
+            gate.Calls.IsLatestBodyCutOff = isCutOff;
             _outcome.Report(outcome, isUnanswered: true, error);
         }
     }

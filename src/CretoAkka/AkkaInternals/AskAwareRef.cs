@@ -14,7 +14,6 @@ namespace CretoAkka.AkkaInternals;
 /// the same thread. An actor or a router that passes the message on reads no provider. The stack could not show this
 /// difference, because optimized code removes the frames of a router through tail calls.
 /// </remarks>
-[SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
 internal abstract class AskAwareRef(ActorPath path, IActorRef first) : StandInRef(path, first)
 {
     [ThreadStatic]

@@ -11,7 +11,6 @@ namespace CretoAkka.AkkaInternals;
 /// <param name="provider">
 /// The provider of the actor system, or null if the reference belongs to no actor system.
 /// </param>
-[SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
 internal abstract class DirectActorRef(ActorPath path, IActorRefProvider? provider) : MinimalActorRef
 {
     /// <summary>Creates a reference that has the same path and provider as an existing actor.</summary>

@@ -12,17 +12,10 @@ namespace CretoAkka.AkkaInternals;
 /// A local actor that was running when this object was created. Checks cheaply whether the actor is still running,
 /// without a death watch.
 /// </summary>
-internal sealed class LiveActor
+internal sealed class LiveActor(IActorRef actor, ActorCell cell, Mailbox mailbox)
 {
-    private readonly IActorRef _actor;
-    private readonly ActorCell _cell;
-    private readonly Mailbox _mailbox;
-
-    private LiveActor(IActorRef actor, ActorCell cell, Mailbox mailbox) =>
-        (_actor, _cell, _mailbox) = (actor, cell, mailbox);
-
     /// <summary>The queue of the actor's mailbox.</summary>
-    public IMessageQueue Queue => _mailbox.MessageQueue;
+    public IMessageQueue Queue => mailbox.MessageQueue;
 
     /// <summary>Returns whether an actor is known to have stopped.</summary>
     public static bool HasStopped(IActorRef actor) => actor is InternalActorRefBase { IsTerminated: true };
@@ -99,12 +92,12 @@ internal sealed class LiveActor
     /// <see cref="HasStopped"/>, which reads memory that the actor's thread writes for each message.
     /// </remarks>
     public bool IsStill(IActorRef target) =>
-        ReferenceEquals(_actor, target) && ReferenceEquals(_cell.Mailbox, _mailbox);
+        ReferenceEquals(actor, target) && ReferenceEquals(cell.Mailbox, mailbox);
 
     /// <summary>
     /// Reads the counters of the actor's mailbox. Thread-safe, but the result may be slightly out of date.
     /// </summary>
-    public MailboxReading ReadMailbox() => new(Waiting: _cell.NumberOfMessages, Taken: _cell.CurrentEnvelopeId);
+    public MailboxReading ReadMailbox() => new(Waiting: cell.NumberOfMessages, Taken: cell.CurrentEnvelopeId);
 
     private static IEnumerable<IActorRef> Select(ActorRefWithCell from, SelectionPathElement step) => step switch
     {

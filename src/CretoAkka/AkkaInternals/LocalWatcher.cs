@@ -9,7 +9,6 @@ namespace CretoAkka.AkkaInternals;
 /// The actor path of this watcher. It must be unique, because Akka tells watchers apart by their paths.
 /// </param>
 /// <param name="onEnded">Called on any thread with an actor that has stopped, or an <c>Ask</c> that has ended.</param>
-[SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
 internal sealed class LocalWatcher(ActorPath path, Action<IActorRef> onEnded) : DirectActorRef(path, provider: null)
 {
     /// <summary>Starts watching an actor, unless it is remote or is a <see cref="DirectActorRef"/>.</summary>

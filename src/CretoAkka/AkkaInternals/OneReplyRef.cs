@@ -10,7 +10,6 @@ namespace CretoAkka.AkkaInternals;
 /// </summary>
 /// <param name="system">The actor system.</param>
 /// <param name="name">A name that no other reference below <c>/temp</c> has, in this process or a later one.</param>
-[SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
 internal abstract class OneReplyRef(ExtendedActorSystem system, string name) : MinimalActorRef
 {
     private IInternalActorRef[]? _watchers = []; // Null after the end.

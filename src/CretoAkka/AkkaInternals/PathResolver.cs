@@ -12,7 +12,6 @@ namespace CretoAkka.AkkaInternals;
 /// Below <c>/user</c> only real actors can have a path, and below <c>/temp</c> an <see cref="ActorSelection"/> finds
 /// nothing.
 /// </remarks>
-[SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
 internal sealed class PathResolver : DirectActorRef
 {
     private readonly ActorSystem _system;

@@ -8,7 +8,6 @@ namespace CretoAkka.AkkaInternals;
 /// Akka names its Asks by a counter in Base64, which spells every short word in time. When that Ask ends, Akka removes
 /// the name from its container, even if another reference was registered under it.
 /// </remarks>
-[SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
 internal sealed class PermanentTempName : DirectActorRef
 {
     private static readonly Lock Adding = new();

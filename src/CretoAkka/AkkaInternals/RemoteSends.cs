@@ -10,7 +10,6 @@ namespace CretoAkka.AkkaInternals;
 /// Stands in front of Akka.Remote's endpoint manager, and reports each outgoing message before its <c>Tell</c> returns.
 /// Akka has no public way to see a message that early. Thread-safe.
 /// </summary>
-[SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
 internal sealed class RemoteSends : DirectActorRef
 {
     private const string SendName = "Akka.Remote.EndpointManager+Send, Akka.Remote";

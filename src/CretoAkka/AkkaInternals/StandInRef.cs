@@ -10,7 +10,6 @@ namespace CretoAkka.AkkaInternals;
 /// </summary>
 /// <param name="path">The path. It stays the same when the actor is replaced.</param>
 /// <param name="first">Any actor of the same actor system. Only its provider is used.</param>
-[SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
 internal abstract class StandInRef(ActorPath path, IActorRef first)
     : DirectActorRef(path, ((IInternalActorRef)first).Provider)
 {
@@ -75,7 +74,6 @@ internal abstract class StandInRef(ActorPath path, IActorRef first)
     // Watches the current actor on behalf of an actor that watches the stand-in, and reports the termination as that of
     // the stand-in. The path includes the stand-in's path and UID, so that the watches of one actor on different
     // stand-ins stay distinct.
-    [SuppressMessage("Design", "MA0097", Justification = "Nobody orders these.")]
     private sealed class Watcher(IInternalActorRef watcher, StandInRef watched) : DirectActorRef(
         (watcher.Path / Uri.EscapeDataString(watched.Path.ToSerializationFormat())).WithUid(watcher.Path.Uid),
         provider: null)

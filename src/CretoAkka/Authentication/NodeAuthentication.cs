@@ -1,4 +1,5 @@
 using Akka.Event;
+using CretoAkka.Core;
 
 namespace CretoAkka.Authentication;
 
@@ -14,11 +15,7 @@ namespace CretoAkka.Authentication;
 internal sealed class NodeAuthentication(
     IPeerAuthenticator? by, ILoggingAdapter log, Action<PeerId, string> recordEvidence)
 {
-    // Peer names come from the network, so the number of logged names needs a limit.
-    private const int MaxLogged = 1000;
-
-    private readonly HashSet<(PeerId, AuthenticationFailure)> _logged = [];
-    private readonly Lock _logLock = new();
+    private readonly Once _once = new();
     private long _dropped;
 
     /// <summary>The authenticator, or null if peers are not authenticated.</summary>
@@ -54,12 +51,8 @@ internal sealed class NodeAuthentication(
         if (!Knows(peer))
             failure = AuthenticationFailure.NoKey;
         Interlocked.Increment(ref _dropped);
-        lock (_logLock)
-        {
-            if (_logged.Count >= MaxLogged || !_logged.Add((peer, failure)))
-                return;
-        }
-        log.Warning("Messages in the name of {Peer} are dropped: {Reason}", peer, Sentence(failure));
+        if (_once.IsFirst((peer, failure)))
+            log.Warning("Messages in the name of {Peer} are dropped: {Reason}", peer, Sentence(failure));
     }
 
     /// <summary>Reports that a peer provably contradicted itself.</summary>

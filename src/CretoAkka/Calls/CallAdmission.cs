@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Akka.Event;
+using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Diagnostics;
 using CretoAkka.Gates;
@@ -10,7 +11,7 @@ namespace CretoAkka.Calls;
 /// <summary>Decides whether a call may start, and gives it its <see cref="CallTimeout"/>. Thread-safe.</summary>
 internal sealed class CallAdmission(NodeClock clock, SlotTable slots, ILoggingAdapter log)
 {
-    private int _hasWarnedOfKinds;
+    private readonly Once _once = new();
 
     /// <summary>Returns null if the call is admitted, otherwise the circuit that refuses it.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -126,7 +127,7 @@ internal sealed class CallAdmission(NodeClock clock, SlotTable slots, ILoggingAd
             gate.Latency.Reader?.OnNewSamples(); // Makes the peer's sample reader pick up the new kind.
             return added;
         }
-        if (Interlocked.Exchange(ref _hasWarnedOfKinds, 1) == 0)
+        if (_once.IsFirst())
             log.Warning(
                 "Calls to {Peer} have more than {Max} kinds. {Kind} and further kinds share the timeout of calls "
                 + "without a kind. Name fewer kinds",

@@ -92,7 +92,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         }
         if (call.Now is not null)
             gate.Probes?.MarkPermit();
-        var slot = PlainSlot.Rent(slots);
+        var slot = ManualSlot.Rent(slots);
         slot.Limit = call.Limit;
         permit = new(slot, slot.Start(gate, call.Admission, call.Samples, call.Now ?? clock.Now, call.Timeout));
         return true;
@@ -101,7 +101,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
     /// <summary>Reports how the use of a permit ended. Only the first report counts.</summary>
     public CompletionReply Complete(Permit permit, Outcome outcome)
     {
-        if (permit.Slot is not PlainSlot slot || !slot.BelongsTo(slots))
+        if (permit.Slot is not ManualSlot slot || slot.Table != slots)
             return CompletionReply.UnknownPermit;
         return slot.TryEnd(permit.Version) ? slot.Finish(outcome) : CompletionReply.Stale;
     }
@@ -168,7 +168,7 @@ internal sealed class CallRunner(PeerTable peers, NodeClock clock, SlotTable slo
         CallOptions? options,
         CancellationToken caller)
     {
-        var slot = CallSlot<T>.Rent(slots);
+        var slot = SlotCache<T>.Rent(slots);
         var trace = call.Samples is null ? default : CallTrace.Begin(gate);
         slot.Begin(gate, call.Admission, call.Samples, call.Now, call.Timeout, options, caller, trace);
         var probe = call is { Samples: not null, Admission: { Counter: null, HasPermit: true } }

@@ -15,17 +15,8 @@ namespace CretoAkka.Calls;
 /// the operation may still be running.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "A token source without a timer holds nothing to dispose.")]
-internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
+internal sealed class CallSlot<T> : ClassifyingSlot, IValueTaskSource<T>
 {
-    // Longer than the 30 s for which database drivers usually wait for a command.
-    private static readonly TimeSpan MaxWaitForOperation = TimeSpan.FromMinutes(1);
-
-    // Longer than a driver usually needs to cancel a command.
-    private static readonly TimeSpan WarnAfter = TimeSpan.FromSeconds(5);
-
-    [ThreadStatic]
-    private static CallSlot<T>? _cached;
-
     private readonly Action _onCompleted;
 
     // Each call gets a new token source, because work that the operation began, such as a stream, may keep the token
@@ -34,59 +25,26 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     private ManualResetValueTaskSourceCore<T> _source;
     private ValueTask<T> _running;
     private CancellationTokenRegistration _registration;
-    private CancellationToken _caller;
-    private CallOptions? _options;
     private CallLimit? _limit;
     private long _version;
     private bool _abandoned;
     private volatile bool _hasTimedOut;
+    private AbandonedOperation _operation;
 
-    // The caller of an abandoned call gets this exception when the operation has ended, or at _waitsUntil.
-    private Exception? _withheld;
-    private TimeSpan _waitsUntil;
-    private TimeSpan _warnsAt;
-    private volatile bool _hasOperationEnded;
-
-    // True while a call uses this slot, but the slot is still stored in _cached. Rent sets this flag instead of
-    // clearing _cached, so a call that completes synchronously need not put the slot back, which saves a thread-local
-    // look-up. The flag needs no synchronization: only the calling thread uses it, and that thread clears the flag when
-    // the operation returns.
-    private bool _isLent;
-
-    private CallSlot(SlotTable table)
+    public CallSlot(SlotTable table)
         : base(table)
     {
         _onCompleted = OnCompleted;
         table.Add(this);
     }
 
+    /// <summary>Used only by <see cref="SlotCache{T}"/>, on the thread of the call.</summary>
+    public bool IsLent { get; set; }
+
     /// <summary>The token that the operation gets.</summary>
     public CancellationToken Token => _cancellation.Token;
 
-    /// <summary>The flow of the call, if the call is a probe.</summary>
-    public ProbeFlow? Probe { get; set; }
-
-    /// <inheritdoc/>
-    protected override bool IsAdaptive => base.IsAdaptive
-        && _options is not { WaitsForPeer: true } && !(_options is { HasTimeoutFloor: true } && HasNoKind);
-
     private bool MayRefuse => !Gate.Circuit.AdmitsFreely || Gate.Peer.Settings.MaxConcurrentCalls is not null;
-
-    /// <summary>Returns a slot that is not in use.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveInlining)] // Inlining saves about 2 ns of the 100 ns that a call costs.
-    public static CallSlot<T> Rent(SlotTable table)
-    {
-        if (_cached is { _isLent: false } cached && ReferenceEquals(cached.Table, table))
-        {
-            cached._isLent = true;
-            return cached;
-        }
-        return FromPool(table);
-    }
-
-    [MethodImpl(MethodImplOptions.NoInlining)] // Keeps the common path short.
-    private static CallSlot<T> FromPool(SlotTable table) =>
-        table.TryRent<CallSlot<T>>(out var pooled) ? pooled : new CallSlot<T>(table);
 
     /// <summary>Starts a call.</summary>
     public void Begin(
@@ -103,13 +61,13 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         if (!trace.IsNone)
             Trace = trace;
         if (options is not null)
-            _options = options;
+            Options = options;
         // Register the callback before Start: from then on another thread may end the call, and that thread must find
         // the registration to remove it. A callback that fires before Start finds no running call and does nothing, so
         // the token is checked again after Start.
         if (caller.CanBeCanceled)
         {
-            _caller = caller;
+            Caller = caller;
             _registration = caller.UnsafeRegister(static slot => ((CallSlot<T>)slot!).OnCancelled(), this);
         }
         var isTimed = options is { NeedsTime: true } || gate.IsTimed;
@@ -140,8 +98,8 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     /// </summary>
     public ValueTask<T> Fail(in ValueTask<T> faulted)
     {
-        if (_options is { ClassifyException: not null } or { ClassifyTimedException: not null }
-            || _caller.IsCancellationRequested || MayRefuse || !TryEnd(_version))
+        if (Options is { ClassifyException: not null } or { ClassifyTimedException: not null }
+            || Caller.IsCancellationRequested || MayRefuse || !TryEnd(_version))
             return Fail(FaultOf(faulted));
         _registration.Dispose();
         var task = faulted.AsTask();
@@ -207,11 +165,11 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     {
         if (IsPastDeadline(now))
             ReleasePlace();
-        if (Volatile.Read(ref _withheld) is not null && (now >= _waitsUntil || Table.IsClosed))
+        if (_operation.IsOver(now) || Table.IsClosed)
             ReleaseCaller();
-        if (Volatile.Read(ref _withheld) is not null && now >= _warnsAt)
-            Table.WarnOfIgnoredToken(Gate.Peer.Id, WarnAfter);
-        return Volatile.Read(ref _limit) is not null || Volatile.Read(ref _withheld) is not null;
+        if (_operation.IgnoresToken(now))
+            Table.WarnOfIgnoredToken(Gate.Peer.Id, AbandonedOperation.WarnAfter);
+        return Volatile.Read(ref _limit) is not null || _operation.IsWaiting;
     }
 
     /// <inheritdoc/>
@@ -243,22 +201,10 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     /// <inheritdoc/>
     protected override void Expire()
     {
-        IsUnanswered = _options?.IsUnavailable is not null
-            || (!Timeout.IsFixed && BareTimeout < Gate.Peer.Settings.AdaptiveTimeout?.BaseTimeout);
-        var timeout = new CircuitTimeoutException(Gate.Peer.Id, Timeout.Duration)
-        {
-            Setting = Timeout.Source == TimeoutSource.Options && _options is { HasTimeoutFloor: true }
-                ? "PeerCircuitHandlerOptions.TimeoutOf"
-                : Timeout.Setting,
-        };
-        Error = new(timeout); // The slot is not used again.
-        base.Expire();
+        var timeout = ReportTimeout();
         _hasTimedOut = true;
         Abandon(timeout);
     }
-
-    /// <inheritdoc/>
-    protected override Outcome ClassifyTimeout() => _options?.ClassifyTimeout?.Invoke() ?? Outcome.Failure;
 
     /// <inheritdoc/>
     protected override void Closed() =>
@@ -267,17 +213,8 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     // Returns the value task through which the caller gets the result, now or later.
     private ValueTask<T> Pending()
     {
-        LeaveCache();
+        SlotCache<T>.Leave(this);
         return new(this, _source.Version);
-    }
-
-    private void LeaveCache()
-    {
-        if (_isLent)
-        {
-            _cached = null;
-            _isLent = false;
-        }
     }
 
     // The methods below report the end of the operation to the caller and to the circuit.
@@ -344,9 +281,9 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     // The caller also waits until the result is disposed, because a reader or a transaction uses its connection.
     private void EndLate(T result)
     {
-        if (_options is { WaitsForOperation: true }) // Such a call gives the result to its caller.
+        if (Options is { WaitsForOperation: true }) // Such a call gives the result to its caller.
             return;
-        var release = LateResults.ReleaseAsync(result, _options);
+        var release = LateResults.ReleaseAsync(result, Options);
         if (release.IsCompleted)
             EndLate();
         else
@@ -355,7 +292,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
 
     private void EndLate()
     {
-        _hasOperationEnded = true;
+        _operation.OnEnded();
         ReleaseCaller();
     }
 
@@ -376,9 +313,9 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
 
     private Exception? Report(T result)
     {
-        if (_caller.CanBeCanceled && MayUseToken(result))
-            OperationTokens.KeepLinked(_cancellation, result, _caller);
-        if (_options is not null)
+        if (Caller.CanBeCanceled && MayUseToken(result))
+            OperationTokens.KeepLinked(_cancellation, result, Caller);
+        if (Options is not null)
             return ReportClassified(result);
         Report(Outcome.Success, FailureCause.Result, Now);
         return null;
@@ -386,93 +323,8 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
 
     // Whether the operation has left something behind that may still use its token, such as a stream. The HTTP and gRPC
     // clients pass the caller's token on themselves.
-    private bool MayUseToken(T result) => _options?.IsUnavailable is null
+    private bool MayUseToken(T result) => Options?.IsUnavailable is null
         && (result is IDisposable or IAsyncDisposable || OperationTokens.HasCallback(_cancellation));
-
-    // Catches and returns the exception of a user's classifier, because the permit must be released in any case.
-    private Exception? ReportClassified(T result)
-    {
-        var (outcome, thrown) = (Outcome.Neutral, (Exception?)null);
-        var now = Now;
-        try
-        {
-            outcome = CallOptions.Of(_options, result, now - StartedAt);
-            if (outcome == Outcome.Failure && Probe is { HadRefusal: true })
-                (outcome, IsRefusedInside) = (Outcome.Neutral, true);
-            IsUnanswered = outcome == Outcome.Failure && _options?.IsUnavailable?.Invoke(result) is true;
-        }
-        catch (Exception e)
-        {
-            thrown = e;
-            _ = LateResults.ReleaseAsync(result, _options);
-        }
-        Report(outcome, FailureCause.Result, now);
-        return thrown;
-    }
-
-    private Exception Report(Exception exception)
-    {
-        // The exception's type is not checked, because some client libraries throw their own exception type on
-        // cancellation.
-        if (_caller.IsCancellationRequested)
-        {
-            ReportCancellation();
-            return exception;
-        }
-        var outcome = Outcome.Neutral;
-        var now = Now;
-        try
-        {
-            IsUnanswered = _options?.IsUnavailable?.Invoke(exception) is true;
-            outcome = CallOptions.Of(_options, exception, now - StartedAt);
-        }
-        catch (Exception e)
-        {
-            exception = e;
-        }
-        if (outcome != Outcome.Success && !IsCheck && (Probe is { HadRefusal: true } || IsOwnRefusal(exception)))
-            (outcome, IsRefusedInside) = (Outcome.Neutral, true);
-        else if (outcome == Outcome.Neutral && IsUnanswered && !CountsDeadline(exception, now))
-            RecordGivingUp(now);
-        Report(outcome, new CallError(exception), now);
-        return exception;
-    }
-
-    private bool IsOwnRefusal(Exception exception) =>
-        ExceptionChain.Of(exception).OfType<CircuitOpenException>().Any(refusal => refusal.Peer == Gate.Peer.Id);
-
-    // The client's timer may fire a little early. A much earlier end is the peer's answer, not the deadline.
-    private bool CountsDeadline(Exception exception, TimeSpan now) =>
-        _options is { MaxWait: { } deadline, IsShortDeadline: { } isDeadline } && isDeadline(exception)
-        && now - StartedAt >= deadline * 0.9 && TryReportDeadline(deadline * 0.9);
-
-    private void Report(Outcome outcome, CallError error, TimeSpan now)
-    {
-        Error = error;
-        Report(outcome, FailureCause.Exception, now);
-        Error = default;
-    }
-
-    private void ReportCancellation()
-    {
-        var now = Now;
-        IsUnanswered = _options?.IsUnavailable is not null;
-        RecordGivingUp(now);
-        Report(IsLate(now) ? ClassifyTimeout() : Outcome.Neutral, FailureCause.Timeout, now);
-    }
-
-    private bool IsLate(TimeSpan now) => now - StartedAt >= _options?.CancellationFailsAfter;
-
-    private void RecordGivingUp(TimeSpan now)
-    {
-        if (IsOrdinary && !IsOverdue(now) && !IsLate(now) && _options is not { IsEndless: true }
-            && Gate.Calls.Cancelled.Record(now - StartedAt, now))
-            Table.Log.Warning(
-                "Callers keep giving up on {Peer} before it answers, last after {Waited}. Such calls do not count, so "
-                + "the circuit stays closed if the peer hangs. If that time is your timeout, set "
-                + "CancellationFailsAfter a little below it",
-                Gate.Peer.Id, now - StartedAt);
-    }
 
     // The caller may cancel while Begin is starting the call on another thread, and each thread could miss the other's
     // write. The process-wide fence prevents that: either the second TryCancel finds the call running, or Begin sees
@@ -490,12 +342,11 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         if (!TryEnd(Volatile.Read(ref _version)))
             return false;
         ReportCancellation();
-        Abandon(new OperationCanceledException(_caller));
+        Abandon(new OperationCanceledException(Caller));
         return true;
     }
 
-    // Ends the call before its operation: the operation's token is cancelled, and any later result is released. The
-    // caller waits for the operation, because it may next dispose something that the operation still uses.
+    // Ends the call before its operation: the operation's token is cancelled, and any later result is released.
     private void Abandon(Exception reason)
     {
         _abandoned = true;
@@ -506,12 +357,8 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
         // virtual time would not wait for a pool thread.
         _source.RunContinuationsAsynchronously = !IsCheck;
         var (now, usesToken) = (Gate.Now, OperationTokens.Cancel(_cancellation));
-        var end = NodeClock.SaturatingAdd(now, MaxWaitForOperation);
-        _waitsUntil = usesToken ? end : Times.Min(end, _hasTimedOut ? now : LatestDeadline(now));
-        _warnsAt = usesToken ? NodeClock.SaturatingAdd(now, WarnAfter) : TimeSpan.MaxValue;
-        // With this fence, either the thread that ends the operation finds the reason, or this thread sees the end.
-        Interlocked.Exchange(ref _withheld, reason);
-        if (_options?.WaitsForOperation is not null || _hasOperationEnded || now >= _waitsUntil)
+        TimeSpan? deadline = usesToken ? null : _hasTimedOut ? now : LatestDeadline(now);
+        if (!_operation.Begin(reason, deadline, now) || Options?.WaitsForOperation is not null)
             ReleaseCaller();
         else
             Table.AddAbandoned(this);
@@ -519,7 +366,7 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
 
     private void ReleaseCaller()
     {
-        if (Interlocked.Exchange(ref _withheld, null) is not { } reason)
+        if (_operation.End() is not { } reason)
             return;
         try
         {
@@ -543,75 +390,13 @@ internal sealed class CallSlot<T> : PermitSlot, IValueTaskSource<T>
     // because it used neither.
     private void ReturnUnread()
     {
-        if (_caller.CanBeCanceled)
+        if (Caller.CanBeCanceled)
         {
             _registration = default;
-            _caller = default;
+            Caller = default;
         }
-        _options = null;
+        Options = null;
         Probe = null;
-        if (_isLent)
-            _isLent = false;
-        else
-            EnterCache();
-    }
-
-    private void EnterCache()
-    {
-        var displaced = _cached;
-        _cached = this;
-        if (displaced is { _isLent: true })
-            displaced._isLent = false; // An outer call still uses that slot, and returns it later.
-        else
-            displaced?.Table.Release(displaced); // The displaced slot may belong to another actor system.
-    }
-}
-
-/// <summary>The slot of a permit that the application completes itself.</summary>
-internal sealed class PlainSlot : PermitSlot
-{
-    [ThreadStatic]
-    private static PlainSlot? _cached;
-
-    private PlainSlot(SlotTable table)
-        : base(table) => table.Add(this);
-
-    /// <summary>The limit in which the permit holds a place, if any. Set before the permit starts.</summary>
-    public CallLimit? Limit { get; set; }
-
-    /// <summary>Returns a slot that is not in use.</summary>
-    public static PlainSlot Rent(SlotTable table)
-    {
-        if (_cached is { } cached && cached.BelongsTo(table))
-        {
-            _cached = null;
-            return cached;
-        }
-        return table.TryRent<PlainSlot>(out var pooled) ? pooled : new PlainSlot(table);
-    }
-
-    /// <summary>Returns whether this slot belongs to the given table.</summary>
-    public bool BelongsTo(SlotTable other) => ReferenceEquals(Table, other);
-
-    /// <summary>
-    /// Reports the outcome and releases the slot. Call this only after <see cref="PermitSlot.TryEnd"/> has returned
-    /// true.
-    /// </summary>
-    public CompletionReply Finish(Outcome outcome)
-    {
-        var reply = Report(outcome, FailureCause.Reported, Now);
-        Limit?.Release();
-        var displaced = _cached;
-        _cached = this;
-        displaced?.Table.Release(displaced);
-        return reply;
-    }
-
-    /// <inheritdoc/>
-    protected override void Expire()
-    {
-        base.Expire();
-        Limit?.Release();
-        Table.Release(this);
+        SlotCache<T>.Return(this);
     }
 }

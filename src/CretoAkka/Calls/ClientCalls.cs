@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Akka.Event;
+using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Diagnostics;
 using CretoAkka.Gates;
@@ -23,7 +24,7 @@ internal sealed class ClientCalls(
 
     private readonly AsyncLocal<bool> _isIntercepted = new();
     private readonly MisnamedHosts _misnamed = new(log);
-    private int _hasWarnedOfLimit;
+    private readonly Once _once = new();
 
     /// <summary>Whether the current flow began in <see cref="Intercept"/>, so that its call is counted there.</summary>
     public bool IsIntercepted => _isIntercepted.Value;
@@ -137,7 +138,7 @@ internal sealed class ClientCalls(
     // The other reason why a peer cannot be added is that Akka creates no more actors, because the node is stopping.
     private void WarnIfAtLimit(InvalidOperationException notAdded)
     {
-        if (notAdded is PeerLimitException limit && Interlocked.Exchange(ref _hasWarnedOfLimit, 1) == 0)
+        if (notAdded is PeerLimitException limit && _once.IsFirst())
             log.Warning("Requests to peers that cannot be added are sent without a circuit. {Why}", limit.Message);
     }
 

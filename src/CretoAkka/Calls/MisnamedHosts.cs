@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Event;
 using CretoAkka.Configuration;
+using CretoAkka.Core;
 
 namespace CretoAkka.Calls;
 
@@ -10,7 +11,7 @@ namespace CretoAkka.Calls;
 /// </summary>
 internal sealed class MisnamedHosts(ILoggingAdapter log)
 {
-    private readonly ConcurrentDictionary<PeerId, bool> _warned = new();
+    private readonly Once _once = new();
     private volatile Suspects? _suspects;
 
     /// <summary>Checks a request that goes through the circuit of <paramref name="peer"/>.</summary>
@@ -23,7 +24,7 @@ internal sealed class MisnamedHosts(ILoggingAdapter log)
         var withPort = FormattableString.Invariant($"{uri.Host}:{uri.Port}");
         foreach (var written in suspects.Names[withPort].Union(suspects.Names[peer.Value]))
         {
-            if (written != peer && _warned.TryAdd(written, true))
+            if (written != peer && _once.IsFirst(written))
                 log.Warning(
                     "The settings name {Written}, but requests to that host use the circuit {Peer}, so those settings "
                     + "do not apply. Write that name instead: it has no capitals and no default port",

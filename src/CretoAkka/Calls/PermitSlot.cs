@@ -60,7 +60,6 @@ internal abstract class PermitSlot(SlotTable table)
     private long _overdue = -1;
 
     // Written under the table's lock; any thread may read it.
-    private volatile bool _retired;
 
     /// <summary>The gate of the peer. Valid while the permit is running.</summary>
     public CircuitGate Gate { get; private set; } = null!;
@@ -115,7 +114,7 @@ internal abstract class PermitSlot(SlotTable table)
     /// Whether the sweeper has marked the slot for removal. Using the slot again clears the mark. Written under the
     /// table's lock.
     /// </summary>
-    public bool IsRetired { get => _retired; set => _retired = value; }
+    public bool IsRetired { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>
     /// Whether the slot has not been used since the last call of <see cref="IsIdle"/>. Only the sweeper may read this
@@ -124,7 +123,7 @@ internal abstract class PermitSlot(SlotTable table)
     public bool IsUntouched => Volatile.Read(ref _word) == _seen;
 
     /// <summary>The table that sweeps this slot.</summary>
-    protected SlotTable Table => table;
+    public SlotTable Table => table;
 
     private bool IsProbeOrCheck => _admission.Counter is null || IsCheck;
 
@@ -189,7 +188,7 @@ internal abstract class PermitSlot(SlotTable table)
         if ((version & (UsesPerStripe - 1)) == 1)
             _stripe = Stripes.Current;
         Volatile.Write(ref _word, Word(version));
-        if (_retired)
+        if (IsRetired)
             table.Add(this); // The sweeper has retired this slot meanwhile.
         return version;
     }
@@ -345,7 +344,7 @@ internal abstract class PermitSlot(SlotTable table)
         // The peer is not to blame for a deadline that most of its answers would miss.
         if (_pause != PauseEffect.None || !Gate.Peer.Settings.EarlyProbes || allowed <= (_samples!.Typical ?? default))
             return false;
-        Gate.ReportOverdue(_admission, _startedAt, allowed, MinDeadlineSpan);
+        Gate.Outcomes.ReportOverdue(_admission, _startedAt, allowed, MinDeadlineSpan);
         return true;
     }
 
@@ -375,7 +374,7 @@ internal abstract class PermitSlot(SlotTable table)
     // If this method were inlined, its caller would have to zero the report's stack space even on the fast path.
     [MethodImpl(MethodImplOptions.NoInlining)]
     private CompletionReply Record(Outcome outcome, FailureCause cause, bool isSlow) => IsCheck
-        ? Gate.CompleteProbe(_admission, outcome, cause)
+        ? Gate.Outcomes.CompleteProbe(_admission, outcome, cause)
         : Gate.Record(new(outcome, cause)
         {
             Admission = _admission,
@@ -447,7 +446,7 @@ internal abstract class PermitSlot(SlotTable table)
         _overdue = word;
         Volatile.Write(ref _word, word);
         if (!isExcused)
-            gate.ReportOverdue(admission, startedAt, allowed, minSpan: TimeSpan.Zero);
+            gate.Outcomes.ReportOverdue(admission, startedAt, allowed, minSpan: TimeSpan.Zero);
     }
 
     // An untimed call gets its deadline only when its operation returns a task, so an operation that blocks its thread

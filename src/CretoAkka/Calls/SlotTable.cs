@@ -34,7 +34,7 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
     private PermitSlot?[] _slots = new PermitSlot?[16];
     private PauseLog? _pauses;
     private bool _hasSwept;
-    private bool _hasWarnedOfToken;
+    private readonly Once _once = new();
     private long _sweptAt;
     private long _tick = tick.Ticks;
     private volatile bool _closed;
@@ -53,16 +53,6 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
 
     /// <summary>Whether the table was closed because the actor system has terminated.</summary>
     public bool IsClosed => _closed;
-
-    /// <summary>The number of slots, in use or not.</summary>
-    public int Count
-    {
-        get
-        {
-            lock (_lock)
-                return _indexes.Count;
-        }
-    }
 
     /// <inheritdoc/>
     public HashSet<CircuitGate> Called() => Volatile.Read(ref _slots)
@@ -129,12 +119,23 @@ internal sealed class SlotTable(NodeClock clock, TimeSpan tick) : IRunningCalls
     /// <summary>Warns once that a caller waits for an operation whose token was cancelled some time ago.</summary>
     public void WarnOfIgnoredToken(PeerId peer, TimeSpan since)
     {
-        if (!Interlocked.Exchange(ref _hasWarnedOfToken, true))
+        if (_once.IsFirst())
             Log.Warning(
                 "A call to {Peer} still waits for its operation, which has ignored its cancelled token for {Seconds} "
                 + "s. Pass the token to every step of the operation. If the caller disposes nothing that the operation "
                 + "uses, you can also set CallOptions.WaitsForOperation to false",
                 peer, since.TotalSeconds);
+    }
+
+    /// <summary>Warns once for each peer that its callers cancel all their calls.</summary>
+    public void WarnOfGivingUp(PeerId peer, TimeSpan waited)
+    {
+        if (_once.IsFirst(peer))
+            Log.Warning(
+                "Callers keep giving up on {Peer} before it answers, last after {Waited}. Such calls do not count, so "
+                + "the circuit stays closed if the peer hangs. If that time is your timeout, set "
+                + "CancellationFailsAfter a little below it",
+                peer, waited);
     }
 
     /// <summary>Removes a slot that will not be used again.</summary>

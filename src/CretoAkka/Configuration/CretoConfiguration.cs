@@ -115,7 +115,15 @@ public sealed class CretoConfiguration
     /// </summary>
     /// <exception cref="CretoConfigurationException">A substitution cannot be resolved.</exception>
     public Config ToConfig() =>
-        AkkaHocon.Export(TlsDefaults.Apply((ObjectNode)Resolver().Resolve()!), [.. FileWarnings()]);
+        AkkaHocon.Export(TlsDefaults.Apply(Root()), [.. FileWarnings()]);
+
+    /// <summary>Like <see cref="ToConfig"/>, but with only some sections.</summary>
+    internal Config ToConfigOf(params string[] sections)
+    {
+        var root = TlsDefaults.Apply(Root());
+        var parts = sections.Select(path => ObjectNode.At(path, root.Find(path.Split('.'))!));
+        return AkkaHocon.Export(parts.Aggregate((all, part) => all.With(part)), warnings: []);
+    }
 
     /// <summary>
     /// Creates the actor system of one node, and starts its circuits. The node's own address under
@@ -141,7 +149,7 @@ public sealed class CretoConfiguration
     /// <param name="warnings">Warnings for the circuits to log when they read the result.</param>
     internal Config ToOwnConfig(string? without = null, IReadOnlyList<ConfigurationProblem>? warnings = null)
     {
-        var own = Own((ObjectNode)Resolver().Resolve()!);
+        var own = Own(Root());
         var rest = without is null ? own : own with { Fields = own.Fields.Remove(without) };
         return AkkaHocon.Export(rest, warnings ?? []);
     }
@@ -193,7 +201,7 @@ public sealed class CretoConfiguration
     {
         try
         {
-            var akka = new AkkaKeys((ObjectNode)Resolver().Resolve()!).Impossible;
+            var akka = new AkkaKeys(Root()).Impossible;
             return
             [
                 .. ProblemsOf(new InstancesReader(Section())),
@@ -234,7 +242,7 @@ public sealed class CretoConfiguration
     /// <exception cref="CretoConfigurationException">A substitution cannot be resolved.</exception>
     public ImmutableArray<ConfigurationProblem> Warnings() =>
     [
-        .. WithoutEffect(), .. NoFaultTolerated.Find((ObjectNode)Resolver().Resolve()!),
+        .. WithoutEffect(), .. NoFaultTolerated.Find(Root()),
         .. TransportCheck.Warnings(ToConfig()),
     ];
 
@@ -244,13 +252,13 @@ public sealed class CretoConfiguration
     /// </summary>
     internal ImmutableArray<ConfigurationProblem> WithoutEffect()
     {
-        var root = (ObjectNode)Resolver().Resolve()!;
+        var root = Root();
         var akka = new AkkaKeys(root);
         return
         [
             .. FileWarnings(), .. StraySections.Find(root), .. akka.Unknown, .. akka.Impossible,
             .. MisspeltMembers.Find(root), .. FractionalPercentiles.Find(root),
-            .. DisabledRules.Find(root, (ObjectNode)Reference.Resolver().Resolve()!),
+            .. DisabledRules.Find(root, Reference.Root()),
         ];
     }
 
@@ -260,7 +268,7 @@ public sealed class CretoConfiguration
     /// </exception>
     internal void CheckAkka()
     {
-        var problems = new AkkaKeys((ObjectNode)Resolver().Resolve()!).Impossible;
+        var problems = new AkkaKeys(Root()).Impossible;
         if (!problems.IsEmpty)
             throw new CretoConfigurationException(problems);
     }
@@ -306,6 +314,8 @@ public sealed class CretoConfiguration
         var other => throw new CretoConfigurationException(
             ConfigurationProblem.OfNode(other.Origin, CretoKeys.Root, other, "a section in { }")),
     };
+
+    private ObjectNode Root() => (ObjectNode)Resolver().Resolve()!;
 
     private HoconResolver Resolver() => new(Whole(), _environment);
 

@@ -12,7 +12,7 @@ namespace CretoAkka.Payloads;
 /// It interprets the IL without real values. Each entry of the stack is the position of a parameter of the inspected
 /// method, <see cref="This"/> or <see cref="Constant"/>. Calls of the object's constructors and setters are followed.
 /// </remarks>
-internal sealed class FieldStores
+internal sealed class FieldStores(MethodBase method, int[] arguments, Dictionary<FieldInfo, int> stores, int depth)
 {
     /// <summary>Stands for a value that comes from no parameter.</summary>
     public const int Constant = -2;
@@ -22,22 +22,12 @@ internal sealed class FieldStores
     // A setter may call itself.
     private const int MaxDepth = 32;
 
-    private readonly MethodBase _method;
-    private readonly int[] _arguments;
-    private readonly Dictionary<FieldInfo, int> _stores;
-    private readonly int _depth;
-    private readonly byte[] _code;
+    private readonly byte[] _code = method.GetMethodBody()?.GetILAsByteArray() ?? [];
     private readonly Stack<int> _stack = [];
     private readonly Dictionary<int, int> _locals = [];
     private int _at;
 
-    private FieldStores(MethodBase method, int[] arguments, Dictionary<FieldInfo, int> stores, int depth)
-    {
-        (_method, _arguments, _stores, _depth) = (method, arguments, stores, depth);
-        _code = method.GetMethodBody()?.GetILAsByteArray() ?? [];
-    }
-
-    private Type[] Generics => _method.DeclaringType!.GenericTypeArguments;
+    private Type[] Generics => method.DeclaringType!.GenericTypeArguments;
 
     /// <summary>
     /// Maps each field to the position of the parameter that is stored in it, or to <see cref="Constant"/>. Returns
@@ -55,7 +45,7 @@ internal sealed class FieldStores
 
     private bool TryRun()
     {
-        var isValid = _code.Length > 0 && _depth < MaxDepth;
+        var isValid = _code.Length > 0 && depth < MaxDepth;
         while (isValid && _at < _code.Length)
             isValid = TryStep((ILOpCode)_code[_at++]);
         return isValid;
@@ -64,8 +54,8 @@ internal sealed class FieldStores
     private bool TryStep(ILOpCode code) => code switch
     {
         ILOpCode.Nop or ILOpCode.Ret => true,
-        >= ILOpCode.Ldarg_0 and <= ILOpCode.Ldarg_3 => Push(_arguments[code - ILOpCode.Ldarg_0]),
-        ILOpCode.Ldarg_s => Push(_arguments[_code[_at++]]),
+        >= ILOpCode.Ldarg_0 and <= ILOpCode.Ldarg_3 => Push(arguments[code - ILOpCode.Ldarg_0]),
+        ILOpCode.Ldarg_s => Push(arguments[_code[_at++]]),
         >= ILOpCode.Ldloc_0 and <= ILOpCode.Ldloc_3 => LoadLocal(code - ILOpCode.Ldloc_0),
         ILOpCode.Ldloc_s => LoadLocal(_code[_at++]),
         >= ILOpCode.Stloc_0 and <= ILOpCode.Stloc_3 => StoreLocal(code - ILOpCode.Stloc_0),
@@ -91,7 +81,7 @@ internal sealed class FieldStores
             return next is MethodInfo { Name: "Empty" or "Create" } && TryCreate(next);
         return (next.IsConstructor || next.Name.StartsWith("set_", StringComparison.Ordinal))
             && Pop(next.GetParameters().Length + 1) is [This, ..] passed
-            && (next.DeclaringType == typeof(object) || new FieldStores(next, passed, _stores, _depth + 1).TryRun());
+            && (next.DeclaringType == typeof(object) || new FieldStores(next, passed, stores, depth + 1).TryRun());
     }
 
     private bool TryCreate(MethodBase factory) => MemberTypes.IsOfRuntime(factory.DeclaringType!)
@@ -118,7 +108,7 @@ internal sealed class FieldStores
 
     private bool StoreField(int value)
     {
-        _stores[StateFields.Behind(ReadField())!] = value;
+        stores[StateFields.Behind(ReadField())!] = value;
         return true;
     }
 
@@ -131,9 +121,9 @@ internal sealed class FieldStores
 
     private int[] Pop(int count) => [.. Enumerable.Range(0, count).Select(_ => _stack.Pop()).Reverse()];
 
-    private FieldInfo ReadField() => _method.Module.ResolveField(ReadToken(), Generics, null)!;
+    private FieldInfo ReadField() => method.Module.ResolveField(ReadToken(), Generics, null)!;
 
-    private MethodBase ReadMethod() => _method.Module.ResolveMethod(ReadToken(), Generics, null)!;
+    private MethodBase ReadMethod() => method.Module.ResolveMethod(ReadToken(), Generics, null)!;
 
     private int ReadToken()
     {

@@ -53,9 +53,6 @@ internal static class MemberTypes
     /// <summary>The generic definitions of the list types, and of their interfaces.</summary>
     public static IEnumerable<Type> ListDefinitions => Lists;
 
-    /// <summary>The generic definitions of all lists, sets and dictionaries.</summary>
-    public static IEnumerable<Type> CollectionDefinitions => Lists.Concat(Sets).Concat(Dictionaries);
-
     /// <summary>Returns whether a type may be a message or an element of one, but no member.</summary>
     public static bool IsStandalone(Type type) => Standalone.Contains(type);
 

@@ -93,7 +93,7 @@ internal static class MemoryCases
             var gate = new CircuitGate(MeasuredNode.Peer(i), CretoSettings.Reference.Default, clock, notify: null);
             timeouts.Track(gate);
             for (var sample = 0; sample < Samples; sample++)
-                gate.ReportSuccess(TimeSpan.FromMilliseconds(1));
+                gate.Outcomes.ReportSuccess(TimeSpan.FromMilliseconds(1));
         }
         timeouts.Recompute();
         var after = GC.GetTotalMemory(forceFullCollection: true);

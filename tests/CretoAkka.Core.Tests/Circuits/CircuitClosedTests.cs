@@ -66,7 +66,7 @@ public class CircuitClosedTests
         Assert.Equal((CircuitState.Closed, 4), (play.Circuit.State, play.Circuit.FailureRuns.Longest));
         play.Do(CircuitInput.Succeed(0, OutcomeSource.Bulk));
         Assert.Equal(new FailureRuns(4, 0), play.Circuit.FailureRuns);
-        play.Do(CircuitInput.Fail(0, FailureCause.Loss, OutcomeSource.Bulk, rateExceeded: true));
+        play.Do(CircuitInput.Fail(0, FailureCause.Loss, OutcomeSource.Bulk).WithRateExceeded());
         Assert.Equal(CircuitState.Closed, play.Circuit.State);
     }
 
@@ -76,7 +76,7 @@ public class CircuitClosedTests
     {
         var play = new Played();
 
-        play.Do(CircuitInput.Fail(0, rateExceeded: true));
+        play.Do(CircuitInput.Fail(0).WithRateExceeded());
 
         Assert.Equal((CircuitState.Open, TransitionCause.FailureRate), (play.Circuit.State, play.Circuit.TripCause));
     }
@@ -98,7 +98,7 @@ public class CircuitClosedTests
                 play.Succeed();
             }
             else
-                play.Do(CircuitInput.Fail(play.Circuit.Generation, rateExceeded: window.Fail(play.Now)));
+                play.Do(CircuitInput.Fail(play.Circuit.Generation).WithRateExceeded(window.Fail(play.Now)));
         }
 
         Assert.Equal((21, TransitionCause.FailureRate), (outcomes, play.Circuit.TripCause));

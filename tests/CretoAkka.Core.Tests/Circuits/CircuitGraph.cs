@@ -32,7 +32,7 @@ internal static class CircuitGraph
     {
         var closed = Circuit.Create(policy);
         Circuit Fail(FailureCause cause) =>
-            closed.Step(CircuitInput.Fail(closed.Generation, cause: cause, rateExceeded: true), TimeSpan.Zero, policy)
+            closed.Step(CircuitInput.Fail(closed.Generation, cause: cause).WithRateExceeded(), TimeSpan.Zero, policy)
                 .Next;
         var open = Fail(FailureCause.Disconnected);
         yield return (closed, open);

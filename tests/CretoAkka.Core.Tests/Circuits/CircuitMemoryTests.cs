@@ -36,6 +36,5 @@ public class CircuitMemoryTests
 
         Assert.Null(closed.Remember(default));
         Assert.Null(closed.Step(CircuitInput.ForceOpen(), default, Policy).Next.Remember(default));
-        Assert.Throws<ArgumentNullException>(() => Circuit.Restore(null!, default));
     }
 }

@@ -49,7 +49,7 @@ public class CircuitModeTests
     [Fact]
     public void ObserveOnly_also_announces_trips_by_the_failure_rate()
     {
-        var step = In(CircuitMode.ObserveOnly).Do(CircuitInput.Fail(0, rateExceeded: true));
+        var step = In(CircuitMode.ObserveOnly).Do(CircuitInput.Fail(0).WithRateExceeded());
 
         Assert.Equal((TransitionCause.FailureRate, CircuitState.Closed), (step.Observed, step.Next.State));
     }

@@ -65,7 +65,7 @@ internal sealed class CircuitUnderSpec(SpecNumbers numbers)
         "Admit" => CircuitInput.Admit(numbers.InForce),
         "Succeed" => CircuitInput.Succeed(_circuit.Generation),
         "Fail" => CircuitInput.Fail(_circuit.Generation),
-        "FailOverRate" => CircuitInput.Fail(_circuit.Generation, rateExceeded: true),
+        "FailOverRate" => CircuitInput.Fail(_circuit.Generation).WithRateExceeded(),
         "FailDeclined" => CircuitInput.Fail(_circuit.Generation).Declined(),
         "Ignore" => CircuitInput.Ignore(_circuit.Generation),
         "Late" => Outcome(step.ArgIndex, _circuit.Generation - 1),

@@ -40,7 +40,7 @@ public class OutboundClassTests : OutboundQueueFixture
     {
         var queue = new OutboundQueue<string>(QueuePolicy.Default);
         foreach (var of in Enum.GetValues<MessageClass>())
-            Assert.False(queue.Enqueue("large", 100 * 1024, new() { Class = of }, TimeSpan.Zero).IsTooLarge);
+            Assert.NotNull(queue.Enqueue("large", 100 * 1024, new() { Class = of }, TimeSpan.Zero).Message);
     }
 
     [Fact]

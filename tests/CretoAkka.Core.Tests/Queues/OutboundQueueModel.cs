@@ -73,7 +73,7 @@ public class OutboundQueueModel
         var bytes = (a * 7 + b) % 31 * (c % 11 == 0 ? 3 : 1);
         var position = _model.Enqueue(bytes, label, _now);
         var result = _queue.Enqueue(_real.Count + 1, bytes, label, _now);
-        FastAssert.Equal((position is null, position ?? 0), (result.IsTooLarge, result.Position));
+        FastAssert.Equal((position is null, position ?? 0), (result.Message is null, result.Position));
         if (result.Message is { } message)
         {
             _real.Add(message.Item, message);

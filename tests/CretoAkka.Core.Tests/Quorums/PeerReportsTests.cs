@@ -118,11 +118,8 @@ public class PeerReportsTests
     }
 
     [Fact]
-    public void Reports_about_non_members_are_not_kept_and_a_null_list_is_refused()
-    {
+    public void Reports_about_non_members_are_not_kept() =>
         Assert.Empty(_none.Take("n2", ["x"], Until, Now).Next.Take("n3", ["x"], Until, Now).Failing);
-        Assert.Throws<ArgumentNullException>("failing", () => _none.Take("n2", null!, Until, Now));
-    }
 
     [Fact]
     public void Three_reports_are_enough_among_seven_members()

@@ -58,9 +58,9 @@ public sealed class ReassemblyBudgetTests
             Assert.True(_budget.TryAppend(message, chunk, TimeSpan.Zero, out whole));
 
         Assert.Equal(data, whole);
-        Assert.Equal(data.Length, _budget.Reserved);
+        Assert.Equal(data.Length, PrivateField.Get<long>(_budget, "_reserved"));
         _budget.Release(message);
-        Assert.Equal(0, _budget.Reserved);
+        Assert.Equal(0, PrivateField.Get<long>(_budget, "_reserved"));
     }
 
     [Fact]
@@ -85,7 +85,7 @@ public sealed class ReassemblyBudgetTests
         Assert.Null(_budget.TryBegin("b", MiB, 8 * Second));
         Assert.NotNull(_budget.TryBegin("b", MiB, 9 * Second));
         Assert.False(_budget.TryAppend(unfinished, new byte[1], TimeSpan.Zero, out _));
-        Assert.Equal(MiB, _budget.Reserved);
+        Assert.Equal(MiB, PrivateField.Get<long>(_budget, "_reserved"));
     }
 
     [Theory]

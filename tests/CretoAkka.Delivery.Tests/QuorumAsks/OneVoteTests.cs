@@ -85,8 +85,11 @@ public sealed class OneVoteTests : QuorumGroup
 
         Assert.Equal("ac", Quorum(new() { AgreeOn = vote => vote, Needed = _ => 2 }));
 
-        object NodeOf(string name) =>
-            typeof(PeerCircuits).GetField("_node", Private)!.GetValue(Network.Nodes[name].Circuits)!;
+        object NodeOf(string name)
+        {
+            var parts = typeof(PeerCircuits).GetProperty("Parts", Private)!.GetValue(Network.Nodes[name].Circuits)!;
+            return parts.GetType().GetProperty("Context")!.GetValue(parts)!;
+        }
     }
 
     private void StartTwo(string hocon, Action addThird)

@@ -67,7 +67,7 @@ public sealed class CircuitMemoryTests : IDisposable
 
         Assert.Equal((CircuitState.Open, TransitionCause.Recalled), (stats.State, stats.Cause));
         Assert.InRange(stats.RetryAfter!.Value, TimeSpan.FromMinutes(50), TimeSpan.FromHours(1));
-        Assert.Equal(1, circuits.Memory.Open["dead"].BackoffExponent);
+        Assert.Equal(1, circuits.Parts.Memory.Open["dead"].BackoffExponent);
     }
 
     [Fact]

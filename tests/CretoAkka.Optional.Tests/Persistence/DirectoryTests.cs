@@ -159,7 +159,7 @@ public sealed class DirectoryTests : RestartTest
             node.Circuits.AddPeer("node-3");
             Assert.Equal(["liar"], Charged(node));
             Assert.All(node.Circuits.GetStats().Values, stats => Assert.Equal(CircuitState.Open, stats.State));
-            Assert.Equal([1, 1], node.Circuits.Memory.Open.Values.Select(circuit => circuit.BackoffExponent));
+            Assert.Equal([1, 1], node.Circuits.Parts.Memory.Open.Values.Select(circuit => circuit.BackoffExponent));
             Assert.Empty(node.Errors);
         }
     }

@@ -158,7 +158,7 @@ public sealed class PluginTests : RestartTest
             node.Circuits.AddPeer($"peer-{i}");
         var (time, restoration) = (new ManualTime(), new Restoration());
         var store = node.System.ActorOf(DirectoryStore.Props(Folder).WithDispatcher("akka.actor.default-dispatcher"));
-        node.System.ActorOf(MemoryActor.Props(node.Circuits.Memory, store, Id, time, restoration));
+        node.System.ActorOf(MemoryActor.Props(node.Circuits.Parts.Memory, store, Id, time, restoration));
         Assert.True(restoration.Wait(Await.Limit));
         Network.Pass(TimeSpan.FromMilliseconds(500));
         var before = time.DateReadings; // The memory reads the date each time that it reads all peers.

@@ -198,7 +198,7 @@ public sealed class CallTimingTests
 
     private CallSlot<int> Begin(CircuitGate gate, TimeSpan timeout, CallOptions? options = null)
     {
-        var slot = CallSlot<int>.Rent(_table);
+        var slot = SlotCache<int>.Rent(_table);
         Assert.True(gate.TryAdmitFreely(out var admission));
         slot.Begin(gate, admission, gate.Latency, null, new(timeout, TimeoutSource.Latencies), options, default);
         return slot;

@@ -16,7 +16,7 @@ public sealed class CheckedPeerTests : CallingNodeTest
             """)
     {
         Calls("pod", Outcome.Success, 1);
-        Circuits.SetHealthCheck(
+        Circuits.Parts.HealthChecks.Set(
             Circuits.Find("pod")!, () => new FunctionCheckRun(_ => new TaskCompletionSource<bool>().Task));
         Pass(2);
         Assert.Equal(CircuitState.Open, State("pod"));

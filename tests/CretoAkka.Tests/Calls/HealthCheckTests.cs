@@ -144,7 +144,7 @@ public sealed class HealthCheckTests : CallingNodeTest
         var threads = new ConcurrentQueue<Thread>();
         var flow = new AsyncLocal<bool>(_ => threads.Enqueue(Thread.CurrentThread)); // Sees each continuation.
         circuits.AddPeer("b");
-        circuits.SetHealthCheck(circuits.Find("b")!, () =>
+        circuits.Parts.HealthChecks.Set(circuits.Find("b")!, () =>
         {
             flow.Value = true;
             return new FunctionCheckRun(Hangs);

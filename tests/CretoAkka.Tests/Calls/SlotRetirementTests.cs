@@ -118,7 +118,7 @@ public class SlotRetirementTests
 
     private CallSlot<int> Begin(SlotTable table, CancellationToken caller = default)
     {
-        var slot = CallSlot<int>.Rent(table);
+        var slot = SlotCache<int>.Rent(table);
         Assert.True(_gate.TryAdmit(_clock.Now, Timeout, out var admission));
         var atOnce = new CallOptions { WaitsForOperation = false };
         slot.Begin(_gate, admission, _gate.Latency, _clock.Now, new(Timeout, TimeoutSource.Latencies), atOnce, caller);

@@ -35,7 +35,7 @@ public class SlotTableTests
             Assert.True(Begin(_table, default).Complete(1).IsCompletedSuccessfully);
             Assert.True(Begin(other, default).Complete(1).IsCompletedSuccessfully);
         }
-        Assert.Equal((1, 1), (_table.Count, other.Count));
+        Assert.Equal((1, 1), (PrivateField.CountOf(_table, "_indexes"), PrivateField.CountOf(other, "_indexes")));
     }
 
     [Fact]
@@ -47,7 +47,7 @@ public class SlotTableTests
         GC.WaitForPendingFinalizers();
         GC.Collect();
         Assert.False(slot.IsAlive);
-        Assert.Equal(0, _table.Count);
+        Assert.Equal(0, PrivateField.CountOf(_table, "_indexes"));
     }
 
     [Fact]
@@ -87,7 +87,7 @@ public class SlotTableTests
     {
         _time.Advance(TimeSpan.FromDays(1));
         _table.Sweep();
-        var slot = CallSlot<int>.Rent(_table);
+        var slot = SlotCache<int>.Rent(_table);
         _gate.TryAdmit(_clock.Now, TimeSpan.MaxValue, out var admission);
         var endless = new CallTimeout(TimeSpan.MaxValue, TimeoutSource.Options);
         slot.Begin(_gate, admission, _gate.Latency, _clock.Now, endless, null, default);
@@ -104,12 +104,12 @@ public class SlotTableTests
             Assert.True(slot.Complete(1).IsCompletedSuccessfully);
         foreach (var slot in burst.Skip(500))
             _ = slot.AwaitOperation(ValueTask.FromException<int>(new InvalidOperationException()));
-        Assert.Equal(1000, _table.Count);
+        Assert.Equal(1000, PrivateField.CountOf(_table, "_indexes"));
 
         Pass(TimeSpan.FromMinutes(3));
-        Assert.Equal(0, _table.Count);
+        Assert.Equal(0, PrivateField.CountOf(_table, "_indexes"));
         Assert.True(Begin(_table, default).Complete(1).IsCompletedSuccessfully);
-        Assert.Equal(1, _table.Count);
+        Assert.Equal(1, PrivateField.CountOf(_table, "_indexes"));
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
@@ -141,7 +141,7 @@ public class SlotTableTests
 
     private CallSlot<int> Begin(SlotTable table, CancellationToken caller)
     {
-        var slot = CallSlot<int>.Rent(table);
+        var slot = SlotCache<int>.Rent(table);
         Assert.True(_gate.TryAdmit(_clock.Now, Timeout, out var admission));
         slot.Begin(_gate, admission, _gate.Latency, _clock.Now, new(Timeout, TimeoutSource.Latencies), null, caller);
         return slot;

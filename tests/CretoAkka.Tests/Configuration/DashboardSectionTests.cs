@@ -1,4 +1,5 @@
 using CretoAkka.Configuration;
+using CretoAkka.Node.Commands;
 
 namespace CretoAkka.Tests.Configuration;
 

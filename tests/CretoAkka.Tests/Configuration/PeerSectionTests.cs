@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using CretoAkka.Configuration;
+using CretoAkka.Node.Commands;
 
 namespace CretoAkka.Tests.Configuration;
 

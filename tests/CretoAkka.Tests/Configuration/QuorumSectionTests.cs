@@ -2,6 +2,7 @@ using Akka.Configuration;
 using CretoAkka.Configuration;
 using CretoAkka.Configuration.Hocon;
 using CretoAkka.Core.Quorums;
+using CretoAkka.Node.Commands;
 
 namespace CretoAkka.Tests.Configuration;
 

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using CretoAkka.Configuration;
+using CretoAkka.Node.Commands;
 
 namespace CretoAkka.Tests.Configuration;
 

@@ -80,7 +80,7 @@ public sealed class DuplicateNodeNameTests : RemoteNetworkTest
         var settings = CretoConfiguration.Reference
             .WithValue("creto.circuit-breaker.peers.b.address", a.AddressOf("target")).ToSettings();
 
-        _ = new PeerCircuits((ExtendedActorSystem)a.System, settings, new PeerCircuitsSetup(), "second");
+        _ = new PeerCircuits(new((ExtendedActorSystem)a.System, settings, new PeerCircuitsSetup(), "second"));
 
         var warning = $"{ExpectMsg<Warning>().Message}";
         Assert.Contains("Peer b has the address of this node", warning, StringComparison.Ordinal);

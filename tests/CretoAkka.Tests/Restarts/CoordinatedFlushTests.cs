@@ -47,7 +47,7 @@ public sealed class CoordinatedFlushTests
         var supervisor = system.ActorOf(actor => actor.Receive<ShutdownFlush.Begin>((_, context) =>
         {
             ran.Add("flush");
-            context.Sender.Tell(ShutdownFlush.Done.Instance);
+            context.Sender.Tell(new ShutdownFlush.Done());
         }));
         ShutdownFlush.Register((ExtendedActorSystem)system, supervisor, Await.Limit, system.Log);
         var shutdown = CoordinatedShutdown.Get(system);
@@ -77,7 +77,7 @@ public sealed class CoordinatedFlushTests
         {
             flushes.Add($"{(begin.IsLast ? "last " : "")}{begin.Timeout.TotalMilliseconds}");
             clock.Advance(begin.IsLast ? TimeSpan.Zero : Ms(200));
-            context.Sender.Tell(ShutdownFlush.Done.Instance);
+            context.Sender.Tell(new ShutdownFlush.Done());
         }));
         clock.Advance(Seconds(1));
         if (isShutdownCreatedFirst)

@@ -61,7 +61,7 @@ public class StressSpec() : CircuitTestKit(Settings)
             AssertBalanced(_ledgers[peer], exact: peer == Observed && !pauses);
         await AssertEvents();
         Advance(TimeSpan.FromMinutes(3));
-        Assert.Equal(0, Circuits.SlotCount);
+        Assert.Equal(0, PrivateField.CountOf(Circuits.Parts.Slots, "_indexes"));
     }
 
     private Worker Worker(int number) => new(Circuits, _ledgers, _late, seed: number)

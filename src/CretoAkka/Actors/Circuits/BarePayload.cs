@@ -10,7 +10,6 @@ namespace CretoAkka.Circuits;
 /// A sender that marks a message to a circuit's actor as a payload without a <see cref="CircuitProtocol.Send"/>
 /// around it. This saves one allocation for most messages to actors of this node.
 /// </summary>
-[SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders this one.")]
 internal sealed class BarePayload : DirectActorRef
 {
     private static readonly ActorPath Nowhere = new RootActorPath(Address.AllSystems) / "creto-payload";

@@ -16,16 +16,16 @@ internal static class CircuitCommands
     public static IReply Answer(ICommand query, CircuitGate gate) => query switch
     {
         GetState when gate.Stats() is var stats => new Position(gate.Peer.Id, stats.State, stats.Mode),
-        GetLatencyStats => new Latencies(gate.Peer.Id, gate.LatencyStats),
-        GetTimeout => new TimeoutInForce(gate.Peer.Id, gate.LatencyStats.Timeout),
+        GetLatencyStats => new Latencies(gate.Peer.Id, gate.Timeouts.Stats),
+        GetTimeout => new TimeoutInForce(gate.Peer.Id, gate.Timeouts.Stats.Timeout),
         _ => new Statistics(gate.Peer.Id, gate.Stats()),
     };
 
     /// <summary>Executes a command, and returns the reply.</summary>
     public static IReply Execute(ICommand command, CircuitGate gate) => command switch
     {
-        RecordSuccess m => new OutcomeTaken(m.Peer, gate.ReportSuccess(m.Latency)),
-        RecordFailure m => new OutcomeTaken(m.Peer, gate.ReportFailure(gate.Now - m.Age, m.Cause)),
+        RecordSuccess m => new OutcomeTaken(m.Peer, gate.Outcomes.ReportSuccess(m.Latency)),
+        RecordFailure m => new OutcomeTaken(m.Peer, gate.Outcomes.ReportFailure(gate.Now - m.Age, m.Cause)),
         RecordLatency m => Sample(m, gate),
         ForceOpen m => new CommandTaken(m.Peer, gate.ForceOpen(m.Duration, m.Override).ToCommandReply()),
         ForceClose m => new CommandTaken(m.Peer, gate.Apply(CircuitInput.ForceClose(m.Duration)).ToCommandReply()),

@@ -27,7 +27,7 @@ internal sealed class RemovedCircuit(
         finally
         {
             // Sent last, so that messages that arrive during the removal are refused too.
-            context.Self.Tell(LinkDrained.Instance);
+            context.Self.Tell(new LinkDrained());
         }
     }
 
@@ -54,13 +54,13 @@ internal sealed class RemovedCircuit(
                 Refuse(m.Message);
                 break;
             case ShutdownFlush.Begin:
-                context.Sender.Tell(ShutdownFlush.Done.Instance);
+                context.Sender.Tell(new ShutdownFlush.Done());
                 break;
             case Processed m:
                 node.ConfirmAfterRemoval(m.Peer, m);
                 break;
             case LinkDrained:
-                context.Self.Tell(MailboxDrained.Instance);
+                context.Self.Tell(new MailboxDrained());
                 break;
             case MailboxDrained:
                 context.Stop(context.Self);
@@ -81,13 +81,7 @@ internal sealed class RemovedCircuit(
     }
 
     // The mailbox has two queues. This message passes through that of the link, and the next through the other.
-    private sealed class LinkDrained : ChannelProtocol.IChannelMessage
-    {
-        public static readonly LinkDrained Instance = new();
-    }
+    private sealed record LinkDrained : ChannelProtocol.IChannelMessage;
 
-    private sealed class MailboxDrained : ILocalMessage
-    {
-        public static readonly MailboxDrained Instance = new();
-    }
+    private sealed record MailboxDrained : ILocalMessage;
 }

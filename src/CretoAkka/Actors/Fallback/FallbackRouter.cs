@@ -100,7 +100,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
         message.Gate.Peer.Counters.Increment(FallbackKind.Queued);
         if (message.Message.Receipt)
             message.Sender.Tell(reply, message.Reference);
-        if (isFirst || !Timers.IsTimerActive(Retry.Instance))
+        if (isFirst || !Timers.IsTimerActive(new Retry()))
             ScheduleRetry();
     }
 
@@ -139,7 +139,7 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
             return;
         _held.ForReturningPeers(_clock.Now).ForEach(ReturnToCircuit);
         _held.End(_clock.Now);
-        Context.Parent.Tell(ShutdownFlush.Done.Instance, _shutdown);
+        Context.Parent.Tell(new ShutdownFlush.Done(), _shutdown);
         _shutdown = null;
     }
 
@@ -205,9 +205,9 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
             : _forAnswers.WasReused || _forMembers.WasReused || _forRelays.WasReused ? Ranking.MaxAge
             : Interval;
         if (_held.IsEmpty && _shutdown is null)
-            Timers.Cancel(Retry.Instance);
+            Timers.Cancel(new Retry());
         else
-            Timers.StartSingleTimer(Retry.Instance, Retry.Instance, delay);
+            Timers.StartSingleTimer(new Retry(), new Retry(), delay);
     }
 
     private void ReturnToCircuit(Pending<HeldMessage> waiting)
@@ -255,8 +255,5 @@ internal sealed class FallbackRouter : ReceiveActor, IWithTimers
     /// <summary>Tells the router that a peer is healthy again.</summary>
     internal sealed record CircuitHasClosed(CircuitGate Gate) : ILocalMessage;
 
-    private sealed class Retry : ILocalMessage
-    {
-        public static readonly Retry Instance = new();
-    }
+    private sealed record Retry : ILocalMessage;
 }

@@ -223,7 +223,7 @@ internal sealed class HeldMessages
             _node.MessageLog.GaveUp(
                 message.Peer, message.Payload, DropReporter.WhyNotForwarded(outcome), held.Gate.Peer.Actor);
         else if (outcome != PendingOutcome.Superseded)
-            _node.MessageLog.Drop(message.Payload, DropReporter.WhyNotForwarded(outcome), held.Gate.Peer.Actor);
+            _node.MessageLog.Dropped.Publish(message.Payload, DropReporter.WhyNotForwarded(outcome), held.Gate.Peer.Actor);
     }
 
     private void PublishStats(TimeSpan now)

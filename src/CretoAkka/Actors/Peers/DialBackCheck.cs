@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using CretoAkka.Core;
 
 namespace CretoAkka.Peers;
 
@@ -13,7 +14,7 @@ internal sealed class DialBackCheck(ILoggingAdapter log)
     private const int MaxWarnings = 16;
 
     private readonly HashSet<Address> _unanswered = [];
-    private readonly HashSet<Address> _warned = [];
+    private readonly Once _once = new(MaxWarnings);
 
     /// <summary>Records whether a node has connected to this one, and still lacks the connection back.</summary>
     public void SetUnanswered(Address node, bool isUnanswered)
@@ -27,7 +28,7 @@ internal sealed class DialBackCheck(ILoggingAdapter log)
     /// <summary>Handles a failed attempt to connect to a node.</summary>
     public void OnDialFailed(Address node)
     {
-        if (_unanswered.Remove(node) && _warned.Count < MaxWarnings && _warned.Add(node))
+        if (_unanswered.Remove(node) && _once.IsFirst(node))
             log.Warning(
                 "{Address} has reached this node, but this node cannot connect back, so no answer arrives there. Give "
                 + "that node a public-hostname and public-port that can be reached, or set "

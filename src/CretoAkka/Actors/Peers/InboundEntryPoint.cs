@@ -12,18 +12,11 @@ namespace CretoAkka.Peers;
 /// Messages from unknown peers and from services go to the supervisor. Messages of other types become dead letters,
 /// unless the one Ask that has the same path is waiting for its reply.
 /// </remarks>
-[System.Diagnostics.CodeAnalysis.SuppressMessage(
-    "Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
-internal sealed class InboundEntryPoint : DirectActorRef
+internal sealed class InboundEntryPoint(
+    ExtendedActorSystem system, PeerTable peers, NodeContext node, IActorRef supervisor)
+    : DirectActorRef(system.Provider.RootPath / "temp" / supervisor.Path.Name, system.Provider)
 {
-    private readonly PeerTable _peers;
-    private readonly NodeContext _node;
-    private readonly InboundNames _names;
-    private readonly IActorRef _supervisor;
-
-    private InboundEntryPoint(ExtendedActorSystem system, PeerTable peers, NodeContext node, IActorRef supervisor)
-        : base(system.Provider.RootPath / "temp" / supervisor.Path.Name, system.Provider) =>
-        (_peers, _node, _names, _supervisor) = (peers, node, new(peers, node), supervisor);
+    private readonly InboundNames _names = new(peers, node);
 
     /// <summary>Opens the entry point. It stays open until the actor system terminates.</summary>
     public static void Open(ExtendedActorSystem system, PeerTable peers, NodeContext node, IActorRef supervisor) =>
@@ -33,9 +26,9 @@ internal sealed class InboundEntryPoint : DirectActorRef
     protected override void TellInternal(object message, IActorRef sender)
     {
         if (message is SessionProtocol.Hello { Cluster: not null })
-            _supervisor.Tell(message, sender); // A cluster sensor may have to see it first.
+            supervisor.Tell(message, sender); // A cluster sensor may have to see it first.
         else if (message is SessionProtocol.IInbound inbound && _names.Of(inbound, sender) is { } peer)
-            (_peers.FindSender(peer)?.Peer.Actor ?? _supervisor).Tell(message, sender);
+            (peers.FindSender(peer)?.Peer.Actor ?? supervisor).Tell(message, sender);
         else if (message is SessionProtocol.OpenLane lane && PeerId.IsValid(lane.From))
             Open(lane, sender);
         else if (message is not SessionProtocol.IInbound && PermanentTempName.HiddenAsk(Provider, Path.Name) is { } ask)
@@ -44,8 +37,8 @@ internal sealed class InboundEntryPoint : DirectActorRef
             Provider.DeadLetters.Tell(message, sender);
     }
 
-    private void Open(SessionProtocol.OpenLane lane, IActorRef sender) => _node.Lanes.Open(
-        lane, message => Receive(message, sender), why => _node.MessageLog.NotRead(lane.From, "frame", why));
+    private void Open(SessionProtocol.OpenLane lane, IActorRef sender) => node.Lanes.Open(
+        lane, message => Receive(message, sender), why => node.MessageLog.Inbound.NotRead(lane.From, "frame", why));
 
     // An acknowledgement finds its circuit as it does on a frame. One for a session that has ended says nothing new.
     private void Receive(object message, IActorRef sender)
@@ -53,7 +46,7 @@ internal sealed class InboundEntryPoint : DirectActorRef
         if (message is SessionProtocol.IInbound)
             TellInternal(message, sender);
         else if (message is SessionProtocol.IAck ack)
-            _node.OpenSessions.TryPass(ack);
+            node.OpenSessions.TryPass(ack);
         else
             Provider.DeadLetters.Tell(message, sender);
     }

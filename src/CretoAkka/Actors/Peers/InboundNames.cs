@@ -77,7 +77,7 @@ internal sealed class InboundNames(PeerTable peers, NodeContext node)
         if (known == address)
             return false; // Another thread is adding the peer, and the address book does not list it yet.
         if (known is not null)
-            node.MessageLog.DuplicateNodeName(holder.Id, address, known);
+            node.MessageLog.Sessions.DuplicateNodeName(holder.Id, address, known);
         return true;
     }
 
@@ -86,7 +86,7 @@ internal sealed class InboundNames(PeerTable peers, NodeContext node)
 
     private PeerId? AddedAt(Address address, string name)
     {
-        var added = peers.Addresses.At(address);
+        var added = peers.Addresses.Book.At(address);
         if (added.Contains(name))
             return name;
         return added is [var first, ..] && peers.Find(first) is { } gate

@@ -1,4 +1,5 @@
 using Akka.Event;
+using CretoAkka.Core;
 using CretoAkka.Diagnostics;
 using CretoAkka.Gates;
 using CretoAkka.Metrics;
@@ -13,7 +14,7 @@ internal sealed class MetricsExport(CircuitMeter? meter, ILoggingAdapter log)
 {
     private readonly long[] _quorumAsks = new long[Enum.GetValues<QuorumOutcome>().Length];
     private volatile ICircuitMetrics? _metrics;
-    private int _hasQuorumAskFailed;
+    private readonly Once _once = new();
 
     /// <inheritdoc cref="NodeFacts.QuorumAsks"/>
     public Counts<QuorumOutcome> QuorumAsks => Enum.GetValues<QuorumOutcome>().Aggregate(
@@ -58,7 +59,7 @@ internal sealed class MetricsExport(CircuitMeter? meter, ILoggingAdapter log)
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            if (Interlocked.Exchange(ref _hasQuorumAskFailed, 1) == 0)
+            if (_once.IsFirst())
                 log.Warning(e, "The duration of AskQuorum is not exported: a listener of the meter failed");
         }
     }

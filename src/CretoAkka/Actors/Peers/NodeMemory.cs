@@ -22,7 +22,8 @@ internal sealed class NodeMemory(PeerTable peers, SharedBudget budget, NodeClock
         get
         {
             var now = clock.Now;
-            return peers.Circuits(now)
+            using var still = peers.HoldStill();
+            return peers.Records.At(now).Concat(peers.Gates.Select(gate => (Peer: gate.Peer.Id, gate.Circuit)))
                 .Select(peer => (peer.Peer, Circuit: peer.Circuit.Remember(now)))
                 .Where(peer => peer.Circuit is not null)
                 .ToDictionary(peer => peer.Peer, peer => peer.Circuit!);
@@ -35,11 +36,21 @@ internal sealed class NodeMemory(PeerTable peers, SharedBudget budget, NodeClock
     /// </summary>
     public void Restore(IReadOnlyDictionary<PeerId, RememberedCircuit> open, IReadOnlyCollection<string> provenFaulty)
     {
+        using var still = peers.HoldStill();
         // Restore quarantines first, so that they get slots in the isolation budget before the open circuits do.
         foreach (var peer in provenFaulty)
-            peers.RecallQuarantine(peer);
+        {
+            budget.RecordEvidence(peer);
+            peers.Find(peer)?.Quarantine();
+        }
         foreach (var (peer, circuit) in open)
-            peers.Recall(peer, new(Circuit.Restore(circuit, clock.Now), default, OutageRecord.Empty));
+        {
+            var record = new CircuitRecord(Circuit.Restore(circuit, clock.Now), default, OutageRecord.Empty);
+            if (peers.Find(peer) is { } gate)
+                gate.Recall(record);
+            else
+                peers.Records.Keep(peer, record, clock.Now);
+        }
     }
 
     /// <summary>Starts the persistence package, if the settings ask for it.</summary>

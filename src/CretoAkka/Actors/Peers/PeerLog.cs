@@ -1,4 +1,5 @@
 using Akka.Event;
+using CretoAkka.Core;
 using CretoAkka.Gates;
 using CretoAkka.Sessions.Inbound;
 
@@ -7,8 +8,7 @@ namespace CretoAkka.Peers;
 /// <summary>Logs what an operator should know about peers that are added, moved or removed. Not thread-safe.</summary>
 internal sealed class PeerLog(ILoggingAdapter log)
 {
-    private bool _hasLoggedEviction;
-    private bool _hasLoggedSiblings;
+    private readonly Once _once = new();
 
     /// <summary>Warns if messages cannot reach a peer's new address, or another peer is on the same node.</summary>
     public void OnAddress(Peer peer, string address, IEnumerable<ICircuitView> siblings)
@@ -20,9 +20,8 @@ internal sealed class PeerLog(ILoggingAdapter log)
                 "The address of {Peer}, {Address}, is not one actor below /user, so its messages will not arrive. "
                 + "Name one of your actors without wildcards, such as /user/replica, and let it forward them",
                 peer.Id, Printable.Line(address));
-        if (_hasLoggedSiblings || siblings.FirstOrDefault(other => other.Peer.HasSession) is not { } sibling)
+        if (siblings.FirstOrDefault(other => other.Peer.HasSession) is not { } sibling || !_once.IsFirst())
             return;
-        _hasLoggedSiblings = true;
         log.Warning(
             "The peers {Other} and {Peer} are on one node. That does not work with signing keys, and messages can "
             + "arrive twice if the node is added more than eight times. Add the node once, and "
@@ -39,11 +38,10 @@ internal sealed class PeerLog(ILoggingAdapter log)
     /// <summary>Warns of the first eviction.</summary>
     public void OnEvicted(PeerId peer)
     {
-        if (!_hasLoggedEviction)
+        if (_once.IsFirst())
             log.Warning(
                 "The limit on peers is reached. From now on, a new peer replaces one that was added on first use and "
                 + "is gone or idle, such as {Peer} (creto.circuit-breaker.max-peers, creto.quorum.max-unknown-peers)",
                 peer);
-        _hasLoggedEviction = true;
     }
 }

@@ -11,9 +11,6 @@ internal sealed class PeerRecords(TimeSpan retain, int maxCount)
     private readonly Dictionary<PeerId, Kept> _records = [];
     private readonly Queue<(PeerId Peer, Kept Kept)> _oldest = [];
 
-    /// <summary>The number of records.</summary>
-    public int Count => _records.Count;
-
     /// <summary>Keeps the record of a peer that is removed.</summary>
     public void Keep(PeerId peer, CircuitRecord record, TimeSpan now)
     {

@@ -6,6 +6,7 @@ using CretoAkka.Authentication;
 using CretoAkka.Channels.Shutdown;
 using CretoAkka.Circuits;
 using CretoAkka.Configuration;
+using CretoAkka.Core;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
 using CretoAkka.Quorums;
@@ -34,7 +35,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     // the supervisor waits for this time before it starts another actor.
     private static readonly TimeSpan ReplacementPause = TimeSpan.FromSeconds(1);
 
-    private readonly HashSet<PeerId> _loggedUnknownPeers = [];
+    private readonly Once _once = new(MaxLoggedUnknownPeers);
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly IPeerCommands _commands;
     private readonly PeerTable _peers;
@@ -75,13 +76,13 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         Receive<CircuitActor.WithoutAddress>(Return);
         Receive<SenderEnded>(ended => Sender.Tell(ended with { HasReturned = true }));
         Receive<Broadcast>(m => commands.Broadcast(m.Payload, m.Traits, Route.Of(Sender)));
-        Receive<AdvanceWatermark>(peers.AdvanceWatermark);
+        Receive<AdvanceWatermark>(peers.Actors.AdvanceWatermark);
         Receive<ChannelProtocol.RelayToPeer>(m => peers.Find(m.Message.Addressee)?.Peer.Actor.Tell(m));
         Receive<ChannelProtocol.Hinted>(m => peers.Find(m.Peer)?.Peer.Actor.Tell(m));
         Receive<IPeerCommand>(Handle);
         Receive<ICommand>(Handle);
         var window = node.Settings.Quorum.LocalIsolationWindow;
-        Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, window / TicksPerWindow);
+        Timers.StartPeriodicTimer(new Tick(), new Tick(), window / TicksPerWindow);
     }
 
     /// <inheritdoc/>
@@ -135,7 +136,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     {
         _late.OnSupervisorStopped(Context.Parent);
         _late.Listen((ExtendedActorSystem)Context.System); // In case there was no flush.
-        _peers.EndMessages();
+        _peers.Actors.EndMessages();
         _node.MessageLog.AtStop.Log(); // Now, because another actor may never stop.
         _node.MessageLog.Flush();
     }
@@ -150,7 +151,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
             _peers.ConfirmAfterRemoval(peer, processed);
         else if (peer.Value.Length > 0 && !isQuery && _peers.TryGetOrAdd(peer, command.Use()) is { } added)
             Forward(command, added);
-        else if (peer.Value.Length > 0 && isQuery && _peers.Peek(peer) is { } unknown)
+        else if (peer.Value.Length > 0 && isQuery && _peers.TryPeek(peer) is { } unknown)
             Answer(CircuitCommands.Answer(command, unknown));
         else if (command is Send or Relay)
             Refuse(command, _peers.WhyNoRecipient(peer));
@@ -222,12 +223,12 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     private bool TryAddInbound(PeerId peer)
     {
         if (peer.Value == _node.Name)
-            _node.MessageLog.DuplicateNodeName(peer, Sender.Path.Address, known: null);
+            _node.MessageLog.Sessions.DuplicateNodeName(peer, Sender.Path.Address, known: null);
         else if (!_node.Authentication.Knows(peer))
             _node.Authentication.Drop(peer, AuthenticationFailure.NoKey);
         else if (_peers.TryGetOrAdd(peer, PeerUse.Inbound) is not null)
             return true;
-        else if (_loggedUnknownPeers.Count < MaxLoggedUnknownPeers && _loggedUnknownPeers.Add(peer))
+        else if (_once.IsFirst(peer))
             LogUnknown(peer);
         return false;
     }
@@ -250,7 +251,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         _isStopping = true;
         _late.Listen((ExtendedActorSystem)Context.System);
         var circuits = _peers.Gates.Select(gate => gate.Peer.Actor);
-        var flush = ShutdownFlush.Props(circuits, _peers.Router, _node, begin, Sender);
+        var flush = ShutdownFlush.Props(circuits, _peers.Actors.Context.Fallback, _node, begin, Sender);
         Context.ActorOf(flush.WithDispatcher(Context.Props.Dispatcher).AsLocal());
     }
 
@@ -271,7 +272,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
 
     private void Replace(ActorStopped stopped)
     {
-        if (_peers.FindBy(stopped.Actor) is not { } gate)
+        if (_peers.Actors.FindBy(stopped.Actor) is not { } gate)
             return; // The peer was removed.
         if (Timers.IsTimerActive(gate.Peer.Id))
         {
@@ -279,8 +280,8 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
             return;
         }
         _log.Error("The actor of circuit {Peer} stopped. A new one replaces it", gate.Peer.Id);
-        _peers.ReplaceActor(gate);
-        Timers.StartSingleTimer(gate.Peer.Id, PauseOver.Instance, ReplacementPause);
+        _peers.Actors.Replace(gate);
+        Timers.StartSingleTimer(gate.Peer.Id, new PauseOver(), ReplacementPause);
     }
 
     private void Handle(IPeerCommand command)
@@ -338,10 +339,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     };
 
     /// <summary>A slot in the isolation budget may be free, or may be taken over now.</summary>
-    internal sealed class BudgetFreed : ILocalMessage
-    {
-        public static readonly BudgetFreed Instance = new();
-    }
+    internal sealed record BudgetFreed : ILocalMessage;
 
     /// <summary>This node has begun or ceased to suspect that it is cut off from its peers.</summary>
     internal sealed record IsolationChanged(bool IsSuspected) : ILocalMessage;
@@ -352,15 +350,9 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
     /// <summary>A child actor has stopped.</summary>
     internal sealed record ActorStopped(IActorRef Actor) : ILocalMessage, IDeadLetterSuppression;
 
-    private sealed class PauseOver : ILocalMessage
-    {
-        public static readonly PauseOver Instance = new();
-    }
+    private sealed record PauseOver : ILocalMessage;
 
-    private sealed class Tick : ILocalMessage
-    {
-        public static readonly Tick Instance = new();
-    }
+    private sealed record Tick : ILocalMessage;
 }
 
 /// <summary>

@@ -89,7 +89,7 @@ internal sealed class SettingsUpdates(PeerTable peers, Lock changing, SettingsWa
                 peers.Remove(change.Peer);
                 break;
             case PeerChange.Move move:
-                peers.Move(peers.Known(change.Peer), move.Address);
+                peers.Addresses.Move(peers.Known(change.Peer), move.Address);
                 break;
             case PeerChange.IgnoreAddress:
                 log.OnAddressIgnored(change.Peer);

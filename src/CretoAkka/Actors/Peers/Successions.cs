@@ -56,7 +56,7 @@ internal sealed class Successions(IEnumerable<Peer> peers)
             Begin(peer, clients);
         }
         var busy = clients.Where(_busy.ContainsKey).ToList();
-        busy.ForEach(client => client.Actor.Tell(ChannelProtocol.SuccessorWaits.Instance, ActorRefs.NoSender));
+        busy.ForEach(client => client.Actor.Tell(new ChannelProtocol.SuccessorWaits(), ActorRefs.NoSender));
         return busy.Count == 0;
     }
 

@@ -87,6 +87,18 @@ internal sealed class CircuitGate : ICircuitView
     /// <inheritdoc cref="PeerCalls"/>
     public PeerCalls Calls { get; }
 
+    /// <inheritdoc cref="OutcomeReporter"/>
+    public OutcomeReporter Outcomes => new(this);
+
+    /// <inheritdoc cref="ShownTimeouts"/>
+    public ShownTimeouts Timeouts => new(this);
+
+    /// <summary>Whether this node reaches the peer.</summary>
+    public PeerReach Reach => Reachability.Of(this);
+
+    /// <inheritdoc cref="PeerReport.Via"/>
+    public PeerId? Via => Peer.Session.Carrier is { } name && Reach == PeerReach.Reached ? name : (PeerId?)null;
+
     /// <inheritdoc cref="IsolationLease.IsPresumedAbsent"/>
     public bool IsPresumedAbsent => _lease.IsPresumedAbsent;
 
@@ -148,10 +160,7 @@ internal sealed class CircuitGate : ICircuitView
     public CircuitReply Apply(in CircuitInput input)
     {
         lock (_lock)
-        {
-            var now = AdvanceTimeLocked();
-            return CommitLocked(_circuit.Step(input, now, _policy), now);
-        }
+            return StepLocked(input, AdvanceTimeLocked());
     }
 
     /// <summary>Records an answer to a ping that was sent while the circuit was open.</summary>
@@ -170,7 +179,7 @@ internal sealed class CircuitGate : ICircuitView
     private void AnswerLocked(TimeSpan now)
     {
         var wait = _circuit.OpenedBy == OutcomeSource.Calls ? _recovery.Interval : TimeSpan.Zero;
-        CommitLocked(_circuit.Step(CircuitInput.Answer(_circuit.Generation, wait), now, _policy), now);
+        StepLocked(CircuitInput.Answer(_circuit.Generation, wait), now);
     }
 
     /// <summary>
@@ -189,7 +198,7 @@ internal sealed class CircuitGate : ICircuitView
         lock (_lock)
         {
             var now = AdvanceTimeLocked();
-            var reply = CommitLocked(_circuit.Step(CircuitInput.Reset(), now, _policy), now);
+            var reply = StepLocked(CircuitInput.Reset(), now);
             if (reply == CircuitReply.Recorded)
             {
                 _average = default;
@@ -252,15 +261,6 @@ internal sealed class CircuitGate : ICircuitView
     }
 
     // Admission and rejection. No lock is taken while the circuit is closed, or open and before its deadline.
-
-    /// <summary>Asks for a permit to use the peer.</summary>
-    /// <param name="now">The current time.</param>
-    /// <param name="timeout">How long the call may take.</param>
-    /// <param name="admission">
-    /// If the call is admitted, the value to report with the outcome when the call ends.
-    /// </param>
-    public bool TryAdmit(TimeSpan now, TimeSpan timeout, out Admission admission) =>
-        Admit(now, timeout, out admission) is null;
 
     /// <summary>Asks for a permit without reading the clock. Succeeds only while the circuit is closed.</summary>
     /// <param name="admission">
@@ -326,7 +326,7 @@ internal sealed class CircuitGate : ICircuitView
             var probes = AdvanceToCallLocked(out var entered);
             var call = CircuitInput.Admit(timeout) with { HasOwnDeadline = true };
             var isAdmitted = (probes is null || (probes.Allows(_circuit, now) && !_recovery.IsDraining))
-                && CommitLocked(_circuit.Step(call, entered, _policy), entered) == CircuitReply.Admitted;
+                && StepLocked(call, entered) == CircuitReply.Admitted;
             admission = new(_circuit.Generation, _circuit.State == CircuitState.Closed ? _published.Counter : null);
             if (!isAdmitted)
             {
@@ -375,9 +375,9 @@ internal sealed class CircuitGate : ICircuitView
     {
         now = AdvanceTimeLocked();
         if (_recovery.IsLastResort(_circuit, now))
-            CommitLocked(_circuit.Step(CircuitInput.LastResort(), now, _policy), now);
+            StepLocked(CircuitInput.LastResort(), now);
         else if (_recovery.EarlyProbeAt(_circuit) <= now)
-            CommitLocked(_circuit.Step(CircuitInput.EarlyProbe(), now, _policy), now);
+            StepLocked(CircuitInput.EarlyProbe(), now);
         return _circuit.State == CircuitState.HalfOpen ? _probes ??= new(_circuit, _recovery.Interval, _lock) : null;
     }
 
@@ -419,7 +419,7 @@ internal sealed class CircuitGate : ICircuitView
         _counters.Increment(report.Outcome, report.Cause);
         if (report is { Outcome: Outcome.Success, IsSlow: false } && _recovery.TrustsLateSuccess(_circuit))
         {
-            CommitLocked(_circuit.Step(CircuitInput.Answer(_circuit.Generation, TimeSpan.Zero), now, _policy), now);
+            StepLocked(CircuitInput.Answer(_circuit.Generation, TimeSpan.Zero), now);
             CountAsProbeLocked(now);
         }
         return CompletionReply.Recorded;
@@ -439,7 +439,7 @@ internal sealed class CircuitGate : ICircuitView
     private void CountAsProbeLocked(TimeSpan now)
     {
         LatestProbe.Record(Outcome.Success, now);
-        CommitLocked(_circuit.Step(CircuitInput.SucceedWithoutPermit(now, OutcomeSource.Calls), now, _policy), now);
+        StepLocked(CircuitInput.SucceedWithoutPermit(now, OutcomeSource.Calls), now);
     }
 
     private CompletionReply JudgeLocked(OutcomeReport report, TimeSpan now)
@@ -478,7 +478,7 @@ internal sealed class CircuitGate : ICircuitView
     private CompletionReply JudgeBulkLocked(in OutcomeReport report, TimeSpan now)
     {
         var current = report with { Admission = new(_circuit.Generation, Counter: null) };
-        CommitLocked(_circuit.Step(current.ToInput(now), now, _policy), now);
+        StepLocked(current.ToInput(now), now);
         return CompletionReply.Recorded;
     }
 
@@ -518,7 +518,7 @@ internal sealed class CircuitGate : ICircuitView
         while (true)
         {
             var seen = FlushSuccessesLocked(now);
-            var failure = window?.WouldTrip(now) is true ? input.WithRateExceeded() : input;
+            var failure = input.WithRateExceeded(window?.WouldTrip(now) is true);
             var average = _circuit.Mode == CircuitMode.Off ? _average : report.AddTo(_average);
             var step = StepWithinBudgetLocked(failure, IsolationRank.Open, average, now, out var refusal);
             if (LeavesClosedLocked(step) && !_published.Counter.TrySeal(seen))
@@ -578,7 +578,7 @@ internal sealed class CircuitGate : ICircuitView
         {
             now = AdvanceTimeLocked();
             var probe = CircuitInput.Admit(timeout, OutcomeSource.Session);
-            var reply = CommitLocked(_circuit.Step(probe, now, _policy), now);
+            var reply = StepLocked(probe, now);
             admission = new(_circuit.Generation, null);
             return reply == CircuitReply.Admitted;
         }
@@ -613,8 +613,7 @@ internal sealed class CircuitGate : ICircuitView
         lock (_lock)
         {
             _lease.Forgive();
-            var now = AdvanceTimeLocked();
-            return CommitLocked(_circuit.Step(CircuitInput.ReleaseQuarantine(), now, _policy), now);
+            return StepLocked(CircuitInput.ReleaseQuarantine(), AdvanceTimeLocked());
         }
     }
 
@@ -629,7 +628,7 @@ internal sealed class CircuitGate : ICircuitView
             var now = AdvanceTimeLocked();
             if (!_lease.Holds(holder))
                 return false;
-            CommitLocked(_circuit.Step(CircuitInput.Evict(), now, _policy), now);
+            StepLocked(CircuitInput.Evict(), now);
             if (_circuit.State != CircuitState.Closed)
                 return false;
             _lease.Release(holder);
@@ -692,7 +691,7 @@ internal sealed class CircuitGate : ICircuitView
     private void TrustLocked(TimeSpan now)
     {
         if (_circuit.IsSuspected && _average.Value < IsolationPolicy.TrustBelow && !_lease.IsProvenFaulty)
-            CommitLocked(_circuit.Step(CircuitInput.Trust(), now, _policy), now);
+            StepLocked(CircuitInput.Trust(), now);
     }
 
     // Settings that change while the circuit is in use.
@@ -718,7 +717,7 @@ internal sealed class CircuitGate : ICircuitView
             Peer.Settings = settings;
             _policy = settings.Circuit;
             if (_policy.Mode != before.Circuit.Mode)
-                CommitLocked(_circuit.Step(CircuitInput.SetMode(_policy.Mode), now, _policy), now);
+                StepLocked(CircuitInput.SetMode(_policy.Mode), now);
             TellLocked(new SettingsApplied(this, before, settings, isOneOfMany));
             return true;
         }
@@ -782,11 +781,11 @@ internal sealed class CircuitGate : ICircuitView
     public PeerFacts MetricsSnapshot()
     {
         lock (_lock)
-            return _counters.MetricsSnapshot(StatsLocked(AdvanceTimeLocked()), this.LatencyStats.Timeout) with
+            return _counters.MetricsSnapshot(StatsLocked(AdvanceTimeLocked()), Timeouts.Stats.Timeout) with
             {
                 IsClient = IsClient,
-                IsDetoured = this.Via is not null,
-                NextCallTimeout = this.NextCallTimeout,
+                IsDetoured = Via is not null,
+                NextCallTimeout = Timeouts.OfNextCall,
                 SessionTimeout = Latency.SessionTimeout,
             };
     }
@@ -828,6 +827,9 @@ internal sealed class CircuitGate : ICircuitView
             _published.Circuit = _circuit = next;
         return seen;
     }
+
+    private CircuitReply StepLocked(in CircuitInput input, TimeSpan now) =>
+        CommitLocked(_circuit.Step(input, now, _policy), now);
 
     private CircuitReply CommitLocked(
         in CircuitStep step, TimeSpan now, bool renewed = false, CallError error = default)
@@ -887,23 +889,4 @@ internal sealed class CircuitGate : ICircuitView
         if (!_lease.IsRetired)
             _notify?.Invoke(this, notice);
     }
-}
-
-/// <summary>
-/// Identifies the circuit generation that admitted a call. The caller passes it back with the call's outcome, so that
-/// the gate can recognize a stale outcome.
-/// </summary>
-/// <param name="Generation">The circuit's generation at admission.</param>
-/// <param name="Counter">The counter that takes a success without a lock. Null for a probe.</param>
-/// <param name="HasPermit">False for a long call or a health check that passes a circuit that is cut off.</param>
-internal readonly record struct Admission(long Generation, GenerationCounter? Counter, bool HasPermit = true);
-
-/// <summary>The state of a removed peer, kept in case the peer is added again.</summary>
-/// <param name="Circuit">The peer's circuit at the time of removal.</param>
-/// <param name="Average">The moving average of the peer's outcomes.</param>
-/// <param name="Outage">The peer's outage record at the time of removal.</param>
-internal sealed record CircuitRecord(Circuit Circuit, OutcomeAverage Average, OutageRecord Outage)
-{
-    /// <summary>The role of the peer at its removal. Null if an earlier process saved the record.</summary>
-    public PeerRole? Role { get; init; }
 }

@@ -7,23 +7,18 @@ namespace CretoAkka.Gates;
 /// <param name="isExpected">Whether a sensor will start later, so that the node is not ready until then.</param>
 internal sealed class ClusterStatus(bool isExpected)
 {
-    private volatile bool _isOutside = isExpected;
-    private volatile bool _isWeaklyUp;
-    private volatile IActorRef? _sensor;
-    private volatile ClusterIdentity? _self;
-
     /// <summary>Whether this node takes its peers or members from a cluster of which it is not a member.</summary>
-    public bool IsOutside { get => _isOutside; set => _isOutside = value; }
+    public bool IsOutside { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = isExpected;
 
     /// <summary>Whether this node has taken over its name, but cannot come up until a process is downed.</summary>
-    public bool IsWeaklyUp { get => _isWeaklyUp; set => _isWeaklyUp = value; }
+    public bool IsWeaklyUp { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>Whether a sensor adds the nodes of the cluster as peers.</summary>
-    public bool AddsPeers => _sensor is not null;
+    public bool AddsPeers => Sensor is not null;
 
     /// <summary>The sensor that adds the nodes of the cluster as peers, or null if there is none.</summary>
-    public IActorRef? Sensor { get => _sensor; set => _sensor = value; }
+    public IActorRef? Sensor { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>What this node says of itself. Null if it has no sensor, or has begun to leave the cluster.</summary>
-    public ClusterIdentity? Self { get => _self; set => _self = value; }
+    public ClusterIdentity? Self { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 }

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using CretoAkka.Calls;
+using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 
 namespace CretoAkka.Gates;
@@ -20,8 +21,7 @@ internal sealed class HealthCheck(Func<ICheckRun> begin, IActorRef actor)
     private bool _hasPassed;
     private long _passesInARow;
 
-    // One bit for each verdict that has been logged.
-    private int _logged;
+    private readonly Once _once = new();
 
     /// <summary>Prepares a run. Replacing it keeps what the earlier runs have shown.</summary>
     public Func<ICheckRun> Begin { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = begin;
@@ -74,8 +74,7 @@ internal sealed class HealthCheck(Func<ICheckRun> begin, IActorRef actor)
     }
 
     /// <summary>Returns true once for each verdict.</summary>
-    public bool ShouldLog(CheckVerdict verdict) =>
-        (Interlocked.Or(ref _logged, 1 << (int)verdict) & (1 << (int)verdict)) == 0;
+    public bool ShouldLog(CheckVerdict verdict) => _once.IsFirst(verdict);
 
     private Outcome OutcomeOf(CheckResult result) => result.Verdict switch
     {

@@ -21,7 +21,6 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
 
     private volatile PeerSettings _settings = settings;
     private volatile string? _address = settings.Address;
-    private volatile IPeerTransport? _ownTransport;
     private volatile IActorRef _actor = ActorRefs.Nobody;
     private volatile PeerOrigin? _origin;
     private volatile Peer? _successor;
@@ -59,7 +58,7 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// The transport that the application supplied for this peer: an actor of this node, or the application's own
     /// connections. Null if messages go to <see cref="Address"/>.
     /// </summary>
-    public IPeerTransport? OwnTransport { get => _ownTransport; set => _ownTransport = value; }
+    public IPeerTransport? OwnTransport { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>The path of the target actor on the peer's node. Null if the peer is used only for calls.</summary>
     public string? Target => OwnTransport?.Target ?? (Address is { } address ? Parse(address).Path : null);

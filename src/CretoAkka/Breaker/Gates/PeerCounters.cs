@@ -80,9 +80,7 @@ internal sealed class PeerCounters
     /// </summary>
     public void Increment(FallbackKind kind)
     {
-        var counts = Volatile.Read(ref _fallbacks)
-            ?? Interlocked.CompareExchange(ref _fallbacks, new long[FallbackKinds.Length], null)
-            ?? _fallbacks;
+        var counts = LazyInitializer.EnsureInitialized(ref _fallbacks, static () => new long[FallbackKinds.Length]);
         Interlocked.Increment(ref counts[(int)kind]);
     }
 

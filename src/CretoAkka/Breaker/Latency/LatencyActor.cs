@@ -54,7 +54,7 @@ internal sealed class LatencyActor : ReceiveActor
         _ticks = Context.System.Scheduler.Advanced.ScheduleRepeatedlyCancelable(tick, tick, () =>
         {
             if (timeouts.IsDue)
-                self.Tell(Tick.Instance, ActorRefs.NoSender);
+                self.Tell(new Tick(), ActorRefs.NoSender);
         });
     }
 
@@ -67,8 +67,5 @@ internal sealed class LatencyActor : ReceiveActor
     /// <summary>The peer has restarted, has recovered from an outage, or is past a slow start.</summary>
     internal sealed record ResetLatencies(PeerId Peer) : ILocalMessage;
 
-    private sealed class Tick : ILocalMessage
-    {
-        public static readonly Tick Instance = new();
-    }
+    private sealed record Tick : ILocalMessage;
 }

@@ -195,6 +195,10 @@ internal sealed record ObjectNode(ImmutableDictionary<string, ConfigurationNode>
     /// </summary>
     public bool ReplacesOlder { get; private init; }
 
+    /// <summary>Returns a section that has only a value at a path, whose segments need no quotes.</summary>
+    public static ObjectNode At(string path, ConfigurationNode value) => (ObjectNode)path.Split('.').Reverse()
+        .Aggregate(value, (inner, segment) => new ObjectNode(Empty.Fields.Add(segment, inner), value.Origin));
+
     /// <summary>Returns an older value, overridden by a newer one.</summary>
     public static ConfigurationNode Overlay(ConfigurationNode older, ConfigurationNode newer) =>
         newer is not ObjectNode { ReplacesOlder: false } section ? newer

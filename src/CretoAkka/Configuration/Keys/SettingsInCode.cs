@@ -18,8 +18,8 @@ internal static class SettingsInCode
         var peers = Names(settings.Peers, peer =>
             Section(CretoKeys.OfPeer, CretoKeys.PeerBinder.Values(peer).Where(value => !inherited.Contains(value))));
         return Section(CretoKeys.OfNode, CretoKeys.NodeBinder.Values(settings))
-            .With(At(CretoKeys.PeerSections, peers))
-            .With(At(CretoKeys.Members, Names(settings.Quorum.Members, weight => new CodeNode(weight))));
+            .With(ObjectNode.At(CretoKeys.PeerSections, peers))
+            .With(ObjectNode.At(CretoKeys.Members, Names(settings.Quorum.Members, weight => new CodeNode(weight))));
     }
 
     /// <summary>Returns the section of one peer.</summary>
@@ -27,12 +27,9 @@ internal static class SettingsInCode
         Section(CretoKeys.OfPeer, CretoKeys.PeerBinder.Values(settings));
 
     private static ObjectNode Section(SettingKeyTable table, IEnumerable<(string Id, object? Value)> values) => table.All
-        .Join(values, key => key.Id, value => value.Id, (key, value) => At(key.Path, new CodeNode(value.Value)))
+        .Join(values, key => key.Id, value => value.Id, (key, value) => ObjectNode.At(key.Path, new CodeNode(value.Value)))
         .Aggregate(Empty, (section, value) => section.With(value));
 
     private static ObjectNode Names<T>(ImmutableDictionary<PeerId, T> named, Func<T, ConfigurationNode> node) =>
         Empty with { Fields = named.ToImmutableDictionary(one => one.Key.Value, one => node(one.Value)) };
-
-    private static ObjectNode At(string path, ConfigurationNode value) => (ObjectNode)path.Split('.').Reverse()
-        .Aggregate(value, (inner, segment) => Empty with { Fields = Empty.Fields.Add(segment, inner) });
 }

@@ -11,8 +11,6 @@ namespace CretoAkka.Channels;
 /// The acknowledgement of a request waits for the reply to ride on. A large reply can take a second to serialize, and
 /// the peer would take that for a hang.
 /// </remarks>
-[System.Diagnostics.CodeAnalysis.SuppressMessage(
-    "Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
 internal sealed class TimerReceiver(IActorRef actor, SendQueue queue, Action sendAck) : DirectActorRef(actor)
 {
     private readonly IActorRef _actor = actor;

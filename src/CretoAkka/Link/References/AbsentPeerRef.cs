@@ -12,7 +12,6 @@ namespace CretoAkka.References;
 /// The reference for a name that is no peer: that of this node, or of a peer that was removed. It refuses messages
 /// until the application adds the name as a peer.
 /// </summary>
-[SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
 internal sealed class AbsentPeerRef(
     PeerId peer, string? path, IPeerLookup peers, PayloadCodec codec, MessageLog log, IActorRef supervisor)
     : AskAwareRef(PeerPaths.OfActor(PeerPaths.OfSelf(supervisor.Path, peer), path), supervisor)

@@ -57,10 +57,6 @@ internal sealed class SenderTable : IReplyTargets
         _watcher = new(peer.Actor.Path / "senders", sender => OnEnded(peer, sender));
     }
 
-    /// <summary>The number of senders.</summary>
-    public int Count => _byToken.Count;
-
-
     /// <inheritdoc/>
     public bool HasOverflowed { get; private set; }
     /// <summary>Returns whether a token was made for a request of <c>AskQuorum</c>.</summary>

@@ -28,22 +28,13 @@ internal static class ChannelProtocol
     /// <summary>
     /// The application has replaced the peer's connection, or the local actor that represents the peer.
     /// </summary>
-    internal sealed class ConnectionChanged : IChannelMessage
-    {
-        public static readonly ConnectionChanged Instance = new();
-    }
+    internal sealed record ConnectionChanged : IChannelMessage;
 
     /// <summary>The client has got a successor, which takes all later replies and waits for the earlier ones.</summary>
-    internal sealed class SuccessorWaits : IChannelMessage
-    {
-        public static readonly SuccessorWaits Instance = new();
-    }
+    internal sealed record SuccessorWaits : IChannelMessage;
 
     /// <summary>The client that the peer succeeds has no replies left, so the peer may open its session.</summary>
-    internal sealed class ClientDone : IChannelMessage
-    {
-        public static readonly ClientDone Instance = new();
-    }
+    internal sealed record ClientDone : IChannelMessage;
 
     /// <summary>A message of a detour whose next hop is the peer: as the carrier, or as the addressee.</summary>
     internal sealed record PassOn(SessionProtocol.Detoured Message) : IChannelMessage;

@@ -64,7 +64,7 @@ internal sealed class NameCheck(Peer peer, NodeContext node)
         var isAnother = IsAnotherNode(name, incarnation);
         // Nodes that share this node's name are told apart by their addresses, as intended.
         if (_logged != (name, isAnother) && (isAnother || name != node.Name))
-            node.MessageLog.OtherName(peer.Id, _address, name, isAnother);
+            node.MessageLog.Sessions.OtherName(peer.Id, _address, name, isAnother);
         RequireOwnName(isAnother);
         _logged = (name, isAnother);
         return !isAnother;

@@ -42,13 +42,12 @@ internal sealed record NodeContext(
     Action<object> Publish,
     MessageLog MessageLog)
 {
-    private volatile bool _hasStarted;
     private long _ownDelivery = long.MaxValue; // Far from the numbers of the deliveries that await a confirmation.
 
     /// <summary>
     /// Whether the node knows its members, its peers and their quarantines. Until then it hears no other node.
     /// </summary>
-    public bool HasStarted { get => _hasStarted; set => _hasStarted = value; }
+    public bool HasStarted { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     public required NodeClock Clock { get; init; }
 

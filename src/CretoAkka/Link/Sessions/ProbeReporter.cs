@@ -44,7 +44,7 @@ internal sealed class ProbeReporter(CircuitGate gate, Action? newIncarnation = n
         if (latency is { } measured)
             gate.Latency.Record(measured, LatencyStatus.Success, now);
         OnAck(latency, now);
-        gate.CompleteProbe(permit, Outcome.Success, FailureCause.Unspecified);
+        gate.Outcomes.CompleteProbe(permit, Outcome.Success, FailureCause.Unspecified);
     }
 
     /// <summary>
@@ -54,14 +54,14 @@ internal sealed class ProbeReporter(CircuitGate gate, Action? newIncarnation = n
     public void Hear(Admission permit, TimeSpan latency, TimeSpan now)
     {
         Late(latency, now);
-        gate.CompleteProbe(permit, Outcome.Neutral, FailureCause.Unspecified);
+        gate.Outcomes.CompleteProbe(permit, Outcome.Neutral, FailureCause.Unspecified);
     }
 
     /// <summary>
     /// Reports a success, because the timeout passed without a reported failure. The peer has not answered, so the
     /// success is not recorded as a sign of life.
     /// </summary>
-    public void Pass(Admission permit) => gate.CompleteProbe(permit, Outcome.Success, FailureCause.Unspecified);
+    public void Pass(Admission permit) => gate.Outcomes.CompleteProbe(permit, Outcome.Success, FailureCause.Unspecified);
 
     /// <summary>
     /// Reports a failure: the answer arrived in time, but too many of the earlier messages were lost.
@@ -87,7 +87,7 @@ internal sealed class ProbeReporter(CircuitGate gate, Action? newIncarnation = n
             gate.Latency.Record(measured, LatencyStatus.Failure, now);
             OnAck(latency, now);
         }
-        gate.CompleteProbe(permit, Outcome.Failure, cause);
+        gate.Outcomes.CompleteProbe(permit, Outcome.Failure, cause);
     }
 
     /// <summary>
@@ -98,7 +98,7 @@ internal sealed class ProbeReporter(CircuitGate gate, Action? newIncarnation = n
     {
         gate.Latency.Observe(waited, LatencyStatus.Timeout);
         gate.Peer.Liveness.OnTimeout();
-        gate.CompleteProbe(permit, Outcome.Failure, FailureCause.Unacknowledged);
+        gate.Outcomes.CompleteProbe(permit, Outcome.Failure, FailureCause.Unacknowledged);
     }
 
     /// <summary>
@@ -116,14 +116,14 @@ internal sealed class ProbeReporter(CircuitGate gate, Action? newIncarnation = n
     public void Ignore(Admission permit, TimeSpan now)
     {
         gate.Peer.Liveness.Forget();
-        gate.CompleteProbe(permit, Outcome.Neutral, FailureCause.Unspecified);
+        gate.Outcomes.CompleteProbe(permit, Outcome.Neutral, FailureCause.Unspecified);
     }
 
     /// <inheritdoc/>
     public void Answer(long generation, TimeSpan now) => gate.Answer(generation);
 
     /// <inheritdoc/>
-    public void CountBulk(bool arrived, TimeSpan now) => gate.CountBulk(arrived);
+    public void CountBulk(bool arrived, TimeSpan now) => gate.Outcomes.CountBulk(arrived);
 
     /// <inheritdoc/>
     public void MarkersEvery(TimeSpan interval) => gate.MarkersEvery(interval);

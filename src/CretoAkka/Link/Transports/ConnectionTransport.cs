@@ -111,7 +111,7 @@ internal sealed class ConnectionTransport : IPeerTransport
     {
         if (_connection is not { } connection)
             return;
-        _log.SilentConnection(_peer);
+        _log.Sessions.SilentConnection(_peer);
         try
         {
             connection.RequestClose();
@@ -131,12 +131,12 @@ internal sealed class ConnectionTransport : IPeerTransport
     {
         if (Read(frame, out var flaw) is not { } message)
         {
-            _log.NotRead(_peer, "frame", flaw);
+            _log.Inbound.NotRead(_peer, "frame", flaw);
             return false;
         }
         if (message.From != _peer.Value)
         {
-            _log.NotRead(_peer, "frame", $"it has the name of another peer, '{message.From}'");
+            _log.Inbound.NotRead(_peer, "frame", $"it has the name of another peer, '{message.From}'");
             return false;
         }
         circuit.Tell(message, _answers);
@@ -188,8 +188,6 @@ internal sealed class ConnectionTransport : IPeerTransport
     /// The Akka sender of the frames that arrive from the peer. An answer that is told to this reference is sent over
     /// the current connection.
     /// </summary>
-    [System.Diagnostics.CodeAnalysis.SuppressMessage(
-        "Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
     private sealed class AnswerRef(ConnectionTransport transport, IActorRefProvider provider)
         : DirectActorRef(provider.TempPath(), provider)
     {

@@ -3,6 +3,7 @@ using System.Text;
 using Akka.Actor;
 using Akka.Event;
 using CretoAkka.Configuration;
+using CretoAkka.Core;
 using CretoAkka.Payloads;
 using CretoAkka.Sessions;
 using CretoAkka.Wire;
@@ -36,14 +37,14 @@ internal sealed class InboundRules(ExtendedActorSystem system)
 
     private readonly bool _isUntrusted = system.Settings.Config.GetBoolean("akka.remote.untrusted-mode");
     private readonly AdmittedSerializers _serializers = new(system);
-    private readonly ConcurrentDictionary<string, bool> _logged = new(StringComparer.Ordinal);
+    private readonly Once _once = new(MaxReasons);
 
     /// <summary>Returns whether a message is allowed. Each reason for a refusal is logged once.</summary>
     public bool Admit(ReadOnlySpan<byte> message, Address from)
     {
         if (WhyRefused(message) is not { } reason)
             return true;
-        if (_logged.Count < MaxReasons && _logged.TryAdd(reason, true))
+        if (_once.IsFirst(reason))
             Logging.GetLogger(system, typeof(RemoteFilter)).Warning(
                 "Refused a message from {Address}. Others like it are refused without a log entry: {Reason} "
                 + "Signing keys turn this filter on, unless you set {Key} = off",

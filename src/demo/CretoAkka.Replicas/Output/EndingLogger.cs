@@ -8,7 +8,6 @@ namespace CretoAkka.Replicas.Output;
 /// Passes on to Serilog what an actor system logs while its loggers are stopping. Without it Akka prints these lines on
 /// standard output, among the results of a command, even with <c>akka.stdout-loglevel = OFF</c>.
 /// </summary>
-[SuppressMessage("Design", "MA0097", Justification = "Akka makes it comparable; nobody compares loggers.")]
 internal sealed class EndingLogger : MinimalLogger
 {
     /// <inheritdoc/>

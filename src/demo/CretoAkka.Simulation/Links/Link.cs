@@ -51,9 +51,9 @@ internal sealed class Link : IPeerWay<Parcel>
     {
         var parcel = new Parcel(message, ++_number);
         var result = _queue.Enqueue(parcel, parcel.Bytes, label, now);
-        if (!result.IsTooLarge)
+        if (result.Message is not null)
             Books.Accepted(parcel, result);
-        return !result.IsTooLarge;
+        return result.Message is not null;
     }
 
     /// <summary>Drops a lane's messages up to the given instance, which the protocol no longer needs.</summary>

@@ -25,13 +25,16 @@ internal sealed class PermitBooks(CircuitGate gate, ICircuitDoor<Admission> prob
 
     /// <summary>Requests a permit for a call. Returns null if the gate rejects the call.</summary>
     public CheckedPermit? AdmitCall(TimeSpan timeout, TimeSpan now) =>
-        gate.TryAdmit(now, timeout, out var admission) ? Add(admission, timeout, now) : null;
+        gate.Admit(now, timeout, out var admission) is null ? Add(admission, timeout, now) : null;
 
     /// <summary>Reports the outcome of a call to the gate.</summary>
     public void CompleteCall(CheckedPermit permit, Outcome outcome, FailureCause cause)
     {
         var before = Settle(permit);
-        gate.Complete(permit.Admission, outcome, cause, permit.Deadline);
+        if (outcome == Outcome.Success && permit.Admission.Counter is { } counter)
+            gate.CountSuccess(counter, stripe: null);
+        else
+            gate.Record(new(outcome, cause) { Admission = permit.Admission, Deadline = permit.Deadline });
         CheckIgnored(before);
     }
 

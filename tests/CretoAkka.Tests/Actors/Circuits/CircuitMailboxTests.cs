@@ -54,8 +54,8 @@ public sealed class CircuitMailboxTests
         object[] messages =
         [
             new Send("b", 1), new GetStats("b"), new ChannelProtocol.AddressChanged("there", HasSession: false),
-            new Send("b", 2), ChannelProtocol.SuccessorWaits.Instance,
-            new ShutdownFlush.Begin(TimeSpan.FromSeconds(1)), CircuitActor.Leave.Instance,
+            new Send("b", 2), new ChannelProtocol.SuccessorWaits(),
+            new ShutdownFlush.Begin(TimeSpan.FromSeconds(1)), new CircuitActor.Leave(),
         ];
         Enqueue(messages);
 
@@ -67,7 +67,7 @@ public sealed class CircuitMailboxTests
     {
         object[] messages =
         [
-            new Processed("b", 1), ChannelProtocol.ConnectionChanged.Instance, new Processed("b", 2),
+            new Processed("b", 1), new ChannelProtocol.ConnectionChanged(), new Processed("b", 2),
             new TripsForgotten("b"), new Send("b", 1),
         ];
         Enqueue(messages);

@@ -16,14 +16,14 @@ public sealed class HandlerFaultTests : VirtualNetworkTest
     {
         var (a, b) = Joined();
         Network.Pass(Ms(500));
-        Network.Wire("a", "b").Throws = true;
+        Network.Wire("a", "b").Loses = _ => throw new InvalidOperationException("The connection is broken.");
         for (var i = 0; i < 100; i++)
             a.Circuits.Send(B, i);
         Network.Pass(Ms(200));
         Assert.NotEmpty(a.Errors);
         Assert.Equal(100, a.Circuits.GetMessages(B).Ledger.Pending);
 
-        Network.Wire("a", "b").Throws = false;
+        Network.Wire("a", "b").Loses = _ => false;
         Network.Pass(Ms(3000));
         Assert.Equal(Enumerable.Range(0, 100), b.Received.Messages.Cast<int>().Order());
         Assert.Equal((100L, CircuitState.Closed),
@@ -34,7 +34,7 @@ public sealed class HandlerFaultTests : VirtualNetworkTest
     public void A_transport_that_goes_on_throwing_opens_the_circuit_and_it_half_opens_and_closes_on_time()
     {
         var (a, b) = Joined();
-        Network.Wire("a", "b").Throws = true;
+        Network.Wire("a", "b").Loses = _ => throw new InvalidOperationException("The connection is broken.");
         var failedAt = Network.Now;
         Network.Pass(2 * T + KeepAlive, () => a.Circuits.Send(B, 1));
         var opened = Assert.Single(Network.LogOf<CircuitOpened>("a")).At;
@@ -42,7 +42,7 @@ public sealed class HandlerFaultTests : VirtualNetworkTest
 
         Network.PassUntil(() => a.Circuits.GetState(B) == CircuitState.HalfOpen, OpenTimeout);
         Assert.Equal(opened + OpenTimeout, Assert.Single(Network.LogOf<CircuitHalfOpened>("a")).At);
-        Network.Wire("a", "b").Throws = false;
+        Network.Wire("a", "b").Loses = _ => false;
         Network.PassUntil(() => a.Circuits.GetState(B) == CircuitState.Closed, 2 * OpenTimeout);
         Network.Pass(Ms(2000));
 
@@ -55,10 +55,10 @@ public sealed class HandlerFaultTests : VirtualNetworkTest
     public void A_plain_transport_that_throws_loses_the_message_in_hand_and_no_other()
     {
         var (a, b) = Network.Pair(Peer with { Session = false });
-        Network.Wire("a", "b").Throws = true;
+        Network.Wire("a", "b").Loses = _ => throw new InvalidOperationException("The connection is broken.");
         a.Circuits.Send(B, 1);
         Network.Pass(Ms(100));
-        Network.Wire("a", "b").Throws = false;
+        Network.Wire("a", "b").Loses = _ => false;
         a.Circuits.Send(B, 2);
         Network.Pass(Ms(100));
 

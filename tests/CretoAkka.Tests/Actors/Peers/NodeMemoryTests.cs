@@ -31,10 +31,10 @@ public sealed class NodeMemoryTests
         using var network = new VirtualNetwork { Seed = 1 };
         var first = network.Start("a", hocon: Hocon).Circuits;
         first.RecordFailure("b");
-        var saved = first.Memory.Open;
+        var saved = first.Parts.Memory.Open;
         var second = network.Start("a", hocon: Hocon).Circuits;
 
-        second.Memory.Restore(saved, provenFaulty: []);
+        second.Parts.Memory.Restore(saved, provenFaulty: []);
 
         var stats = second.GetStats("b");
         Assert.Equal((CircuitState.Open, TransitionCause.Recalled), (stats.State, stats.Cause));

@@ -32,10 +32,10 @@ public class PeerRecordsTests
             records.Keep($"peer-{i % 1000}", Record, TimeSpan.Zero);
             if (i % 3 == 0)
                 records.Remove($"peer-{i % 1000}", TimeSpan.Zero);
-            Assert.InRange(records.Count, 0, 10);
+            Assert.InRange(PrivateField.CountOf(records, "_records"), 0, 10);
         }
         records.Keep("last", Record, 2 * Retain);
-        Assert.Equal(1, records.Count);
+        Assert.Equal(1, PrivateField.CountOf(records, "_records"));
     }
 
     [Fact]

@@ -12,7 +12,7 @@ public sealed class PeerTableTests : IDisposable
     private readonly PeerTable _table;
 
     public PeerTableTests() =>
-        _table = _network.Start("a", hocon: "creto.circuit-breaker.max-peers = 3").Circuits.Table;
+        _table = _network.Start("a", hocon: "creto.circuit-breaker.max-peers = 3").Circuits.Parts.Peers;
 
     private IEnumerable<string> Names => _table.Gates.Select(gate => gate.Peer.Id.Value);
 
@@ -27,7 +27,7 @@ public sealed class PeerTableTests : IDisposable
 
         Assert.False(_table.Remove("c"));
         Assert.Equal(["b", "d"], Names);
-        Assert.Equal((b, null), (_table.FindBy(b.Peer.Actor), _table.FindBy(c.Peer.Actor)));
+        Assert.Equal((b, null), (_table.Actors.FindBy(b.Peer.Actor), _table.Actors.FindBy(c.Peer.Actor)));
     }
 
     [Fact]
@@ -65,7 +65,7 @@ public sealed class PeerTableTests : IDisposable
     {
         var before = _table.GetOrAdd("b", PeerUse.Call);
         while (before.Circuit.State == CircuitState.Closed)
-            before.ReportFailure(startedAt: null);
+            before.Outcomes.ReportFailure(startedAt: null);
         _table.Remove("b");
 
         var after = _table.GetOrAdd("b", PeerUse.Call);

@@ -60,7 +60,7 @@ public class BudgetConcurrencyTests
             case 3 or 4: gate.ReleaseQuarantine(); break;
             case 5: gate.Apply(CircuitInput.ForceClose(TimeSpan.FromMilliseconds(1))); break;
             case < 12: Use(random, gate); break;
-            default: gate.ReportFailure(null); break;
+            default: gate.Outcomes.ReportFailure(null); break;
         }
     }
 

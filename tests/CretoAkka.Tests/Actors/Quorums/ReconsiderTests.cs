@@ -34,7 +34,7 @@ public sealed class ReconsiderTests
     public void A_circuit_that_opened_in_an_isolation_may_probe_when_it_ends()
     {
         Isolate();
-        _gates[0].ReportFailure(null);
+        _gates[0].Outcomes.ReportFailure(null);
         End();
 
         _isolation.Reconsider();
@@ -48,7 +48,7 @@ public sealed class ReconsiderTests
     public void A_circuit_that_opened_in_an_isolation_may_probe_though_the_next_isolation_has_begun(bool hasEnded)
     {
         Isolate();
-        _gates[0].ReportFailure(null);
+        _gates[0].Outcomes.ReportFailure(null);
         End();
         Isolate(); // The supervisor has not yet handled the end of the first isolation.
         if (hasEnded)
@@ -62,7 +62,7 @@ public sealed class ReconsiderTests
     [Fact]
     public void A_circuit_that_opened_before_the_isolation_waits_for_its_time()
     {
-        _gates[0].ReportFailure(null);
+        _gates[0].Outcomes.ReportFailure(null);
         _time.Advance(Window * 2);
         Isolate();
         End();

@@ -138,7 +138,7 @@ public class GateConcurrencyTests
                     window.Succeed(1, TimeSpan.Zero);
                 circuit = circuit.Step(
                     fails
-                        ? CircuitInput.Fail(circuit.Generation, rateExceeded: window.Fail(TimeSpan.Zero))
+                        ? CircuitInput.Fail(circuit.Generation).WithRateExceeded(window.Fail(TimeSpan.Zero))
                         : CircuitInput.Succeed(circuit.Generation),
                     TimeSpan.Zero, peer.Circuit).Next;
             }
@@ -169,7 +169,7 @@ public class GateConcurrencyTests
         {
             for (var i = 0; i < 20_000; i++)
             {
-                var slot = PlainSlot.Rent(table);
+                var slot = ManualSlot.Rent(table);
                 gate.TryAdmit(clock.Now, TimeSpan.FromTicks(5), out var admission);
                 var timeout = new CallTimeout(TimeSpan.FromTicks(5), TimeoutSource.Latencies);
                 var version = slot.Start(gate, admission, gate.Latency, clock.Now, timeout);

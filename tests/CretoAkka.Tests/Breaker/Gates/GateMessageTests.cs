@@ -22,7 +22,7 @@ public sealed class GateMessageTests
         var world = new GateWorld(TestSettings.Peer with { Address = address, Session = hasSession });
         world.Fail("n1", isOpen ? 3 : 0);
 
-        world["n1"].ReportSuccess();
+        world["n1"].Outcomes.ReportSuccess();
 
         Assert.Equal(hears, world.Notices().Contains("n1: success while open", StringComparer.Ordinal));
     }
@@ -33,8 +33,8 @@ public sealed class GateMessageTests
     {
         var world = new GateWorld();
 
-        world["n1"].ReportSuccess();
-        world["n2"].ReportSuccess(TestSettings.RequestTimeout);
+        world["n1"].Outcomes.ReportSuccess();
+        world["n2"].Outcomes.ReportSuccess(TestSettings.RequestTimeout);
 
         Assert.Equal([TimeSpan.Zero, TimeSpan.Zero, null], world.Gates.Select(gate => gate.Latency.LastAnswer));
     }

@@ -40,7 +40,7 @@ public class GateNoticeTests
         world.Fail("n1", 1, FailureCause.Timeout);
         world.Fail("n1", 2);
         Assert.Null(world.Call("n1", Outcome.Success));
-        world["n1"].ReportSuccess();
+        world["n1"].Outcomes.ReportSuccess();
 
         var stats = world["n1"].Stats();
         Assert.Equal((2L, 3L, 1L, 2L), (stats.Successes, stats.Failures, stats.Timeouts, stats.Neutral));
@@ -189,9 +189,9 @@ public class GateNoticeTests
     {
         var gate = new GateWorld()["n1"];
         for (var i = 0; i < 5; i++)
-            gate.CountBulk(arrived: false);
+            gate.Outcomes.CountBulk(arrived: false);
         Assert.Equal((CircuitState.Closed, 5), (gate.Circuit.State, gate.Circuit.FailureRuns.Bulk));
-        gate.CountBulk(arrived: true);
+        gate.Outcomes.CountBulk(arrived: true);
         Assert.Equal(0, gate.Circuit.FailureRuns.Bulk);
     }
 
@@ -374,8 +374,8 @@ public class GateNoticeTests
         world.Fail("n1");
         world.Time.Advance(TestSettings.OpenTimeout + (Timeout / 2));
 
-        Assert.Equal(CompletionReply.Stale, gate.ReportSuccess(Timeout));
-        Assert.Equal(CompletionReply.Recorded, gate.ReportSuccess(Timeout / 2));
+        Assert.Equal(CompletionReply.Stale, gate.Outcomes.ReportSuccess(Timeout));
+        Assert.Equal(CompletionReply.Recorded, gate.Outcomes.ReportSuccess(Timeout / 2));
         Assert.Equal(1, gate.Stats().ProbesSucceeded);
     }
 
@@ -385,7 +385,7 @@ public class GateNoticeTests
     {
         var world = new GateWorld();
         world.Fail("n1", 1);
-        world["n1"].ReportSuccess();
+        world["n1"].Outcomes.ReportSuccess();
 
         Assert.Equal(0.16, Math.Round(world["n1"].Average.Value, 10));
         world.Call("n1", Outcome.Success);
@@ -423,6 +423,6 @@ public class GateNoticeTests
     private static CompletionReply Probe(CircuitGate gate, Outcome outcome)
     {
         Assert.True(gate.TryAdmitProbe(gate.Now, Timeout, out var admission));
-        return gate.CompleteProbe(admission, outcome, FailureCause.Unacknowledged);
+        return gate.Outcomes.CompleteProbe(admission, outcome, FailureCause.Unacknowledged);
     }
 }

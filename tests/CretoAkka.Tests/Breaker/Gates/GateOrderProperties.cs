@@ -147,8 +147,8 @@ public class GateOrderProperties
                 case Act.Succeed: return Complete(held, Outcome.Success);
                 case Act.Fail: return Complete(held, Outcome.Failure);
                 case Act.Ignore: return Complete(held, Outcome.Neutral);
-                case Act.ReportSuccess: return _gate.ReportSuccess();
-                case Act.ReportFailure: return _gate.ReportFailure(null);
+                case Act.ReportSuccess: return _gate.Outcomes.ReportSuccess();
+                case Act.ReportFailure: return _gate.Outcomes.ReportFailure(null);
                 case Act.Renew:
                     _gate.Renew();
                     return CircuitReply.Recorded;

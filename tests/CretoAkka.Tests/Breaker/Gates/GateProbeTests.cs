@@ -24,7 +24,7 @@ public sealed class GateProbeTests
     public void A_neutral_outcome_returns_its_permit_and_is_no_success()
     {
         _world.Call("n1", Outcome.Neutral);
-        Gate.CompleteProbe(_world.Admit("n1"), Outcome.Neutral, default);
+        Gate.Outcomes.CompleteProbe(_world.Admit("n1"), Outcome.Neutral, default);
         _world.Time.Advance(Second);
 
         Assert.Equal(

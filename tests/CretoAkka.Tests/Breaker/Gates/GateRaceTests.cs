@@ -28,7 +28,7 @@ public sealed class GateRaceTests
         meanwhile = () => gate.Complete(admission, Outcome.Success, default, default);
 
         for (var i = 0; i < 3; i++)
-            gate.ReportFailure(null);
+            gate.Outcomes.ReportFailure(null);
 
         Assert.Equal((CircuitState.Closed, 1), (gate.Circuit.State, gate.Stats().ConsecutiveFailures));
         Assert.False(budget.Now.TryGet("n1", out _));

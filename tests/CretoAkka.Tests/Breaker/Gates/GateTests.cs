@@ -71,7 +71,7 @@ public class GateTests
         for (var i = 0; i < 3; i++)
         {
             Fail(gate);
-            gate.ReportSuccess();
+            gate.Outcomes.ReportSuccess();
         }
         gate.Renew();
         Fail(gate);
@@ -87,14 +87,14 @@ public class GateTests
         for (var i = 0; i < 3; i++)
         {
             Fail(gate);
-            gate.ReportSuccess();
+            gate.Outcomes.ReportSuccess();
         }
         gate.Apply(CircuitInput.Reset());
         Fail(gate);
         Assert.Equal(CircuitState.Closed, gate.Circuit.State);
     }
 
-    private static void Fail(CircuitGate gate) => gate.ReportFailure(null);
+    private static void Fail(CircuitGate gate) => gate.Outcomes.ReportFailure(null);
 
     private static CircuitGate HalfOpen(ManualTime time)
     {

@@ -36,7 +36,7 @@ public sealed class GateWindowTests
 
     [Theory, MemberData(nameof(Windows))]
     public void A_reported_success_counts_for_calls_but_not_for_the_session(string window) =>
-        Assert.Equal(window == "session", OpensAcross(window, () => Gate.ReportSuccess(Slow / 2)));
+        Assert.Equal(window == "session", OpensAcross(window, () => Gate.Outcomes.ReportSuccess(Slow / 2)));
 
     [Fact]
     public void A_call_from_before_a_reset_enters_no_window_and_no_average()
@@ -85,8 +85,8 @@ public sealed class GateWindowTests
 
     private void AddBadOutcome(string window) => _ = window switch
     {
-        "calls" => Gate.ReportFailure(null),
-        "slow calls" => Gate.ReportSuccess(Slow),
-        _ => Gate.CompleteProbe(_world.Admit("n1"), Outcome.Failure, FailureCause.Loss),
+        "calls" => Gate.Outcomes.ReportFailure(null),
+        "slow calls" => Gate.Outcomes.ReportSuccess(Slow),
+        _ => Gate.Outcomes.CompleteProbe(_world.Admit("n1"), Outcome.Failure, FailureCause.Loss),
     };
 }

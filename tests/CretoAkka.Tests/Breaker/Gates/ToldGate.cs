@@ -64,7 +64,7 @@ internal sealed record ToldGate(
             Act.ReportSuccess => Outcome(
                 Act.Succeed, CircuitInput.ReportSuccess(now), now, policy, rule),
             Act.ReportFailure => Outcome(
-                Act.Fail, CircuitInput.ReportFailure(null, Trips(rule), FailureCause.Reported), now, policy, rule),
+                Act.Fail, CircuitInput.ReportFailure().WithRateExceeded(Trips(rule)), now, policy, rule),
             _ => Command(told.Act, now, policy),
         };
 
@@ -96,7 +96,8 @@ internal sealed record ToldGate(
         Act act, long generation, TimeSpan now, CircuitPolicy policy, FailureRateRule rule) => Outcome(act, act switch
         {
             Act.Succeed => CircuitInput.Succeed(generation),
-            Act.Fail => CircuitInput.Fail(generation, FailureCause.Exception, OutcomeSource.Calls, Trips(rule)),
+            Act.Fail => CircuitInput.Fail(generation, FailureCause.Exception, OutcomeSource.Calls)
+                .WithRateExceeded(Trips(rule)),
             _ => CircuitInput.Ignore(generation),
         }, now, policy, rule);
 

@@ -158,7 +158,7 @@ public sealed class ReceiptTests : VirtualNetworkTest
         var circuit = await Settled(
             a.System.ActorSelection("/user/creto/circuit-b-1").ResolveOne(TimeSpan.FromSeconds(20)));
         var receipts = new RecordingRef(a.System);
-        circuit.Tell(CircuitActor.Leave.Instance);
+        circuit.Tell(new CircuitActor.Leave());
         circuit.Tell(new Send(B, 1, null, Receipt: true), receipts);
         circuit.Tell(new Relay(B, 2, null, Receipt: true), receipts);
         circuit.Tell(new Send(B, 3));

@@ -69,7 +69,7 @@ public sealed class LostMessageTests : VirtualNetworkTest
         Assert.Equal(
             ["A String does not reach c: Peer 'c' cannot be added: the limit creto.circuit-breaker.max-peers = 1 is reached."],
             a.Warnings);
-        Assert.Equal(1, a.Circuits.MetricsSnapshot().Strangers);
+        Assert.Equal(1, a.Circuits.Parts.MetricsSnapshot().Strangers);
     }
 
     [Fact]

@@ -24,6 +24,8 @@ public sealed class SenderTableTests : TestKit
         _table = new(_gate.Peer, () => ++_tokens, new(TimeProvider.System));
     }
 
+    private int Senders => PrivateField.CountOf(_table, "_byToken");
+
     [Fact]
     public void An_actor_is_forgotten_when_it_stops()
     {
@@ -34,7 +36,7 @@ public sealed class SenderTableTests : TestKit
         Sys.Stop(actor);
         _table.Remove(ExpectMsg<SenderEnded>(TimeSpan.FromSeconds(20)).Sender);
 
-        Assert.Equal((0, null), (_table.Count, _table.ResolveRecipient(token)));
+        Assert.Equal((0, null), (Senders, _table.ResolveRecipient(token)));
     }
 
     [Fact]
@@ -46,7 +48,7 @@ public sealed class SenderTableTests : TestKit
 
         await ask;
 
-        await AwaitAssertAsync(() => Assert.Equal(0, _table.Count), TimeSpan.FromSeconds(20));
+        await AwaitAssertAsync(() => Assert.Equal(0, Senders), TimeSpan.FromSeconds(20));
     }
 
     [Fact]
@@ -68,7 +70,7 @@ public sealed class SenderTableTests : TestKit
         var token = TokenOf(Forwarded(7, isAsk: true));
 
         Assert.NotNull(_table.ResolveRecipient(token));
-        Assert.Equal(0, _table.Count);
+        Assert.Equal(0, Senders);
     }
 
     [Fact]
@@ -79,7 +81,7 @@ public sealed class SenderTableTests : TestKit
         for (var token = 1UL; token <= 2 * SenderTable.MaxUnwatched; token++)
             TokenOf(Forwarded(token, isAsk: false));
 
-        Assert.Equal(SenderTable.MaxUnwatched + 1, _table.Count);
+        Assert.Equal(SenderTable.MaxUnwatched + 1, Senders);
         Assert.Equal(TestActor, _table.ResolveRecipient(own));
     }
 

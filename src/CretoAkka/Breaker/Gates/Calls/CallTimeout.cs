@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using CretoAkka.Configuration;
 using CretoAkka.Core;
 using CretoAkka.Core.Latency;
-using CretoAkka.Latency;
 
 namespace CretoAkka.Gates.Calls;
 
@@ -94,30 +93,4 @@ internal enum TimeoutSource : byte
     RequestTimeout,
     CallTimeout,
     Options,
-}
-
-/// <summary>The timeouts that queries and metrics show for a peer.</summary>
-internal static class ShownTimeouts
-{
-    extension(CircuitGate gate)
-    {
-        /// <summary>The latency statistics of calls without a kind, with their adaptive timeout.</summary>
-        public LatencyStats LatencyStats => gate.StatsOf(gate.Latency);
-
-        /// <inheritdoc cref="PeerReport.NextCallTimeout"/>
-        public TimeSpan NextCallTimeout => CallTimeout.Choose(gate.Peer.Settings, InputsOf(gate, gate.Latency) with
-        {
-            NeedsBase = !gate.Circuit.AdmitsFreely || gate.Latency.MayReconnect(gate.Now)
-                || gate.Latency.Calls.IncludesHttp || gate.Latency.Calls.NeedsBase(gate.Peer.Settings),
-        }).Duration;
-
-        /// <summary>Returns the latency statistics of one kind of call, with its adaptive timeout.</summary>
-        public LatencyStats StatsOf(LatencyRecorder kind) => kind.Stats with
-        {
-            Timeout = CallTimeout.Choose(gate.Peer.Settings, InputsOf(gate, kind), isShortened: true).Duration,
-        };
-    }
-
-    private static TimeoutInputs InputsOf(CircuitGate gate, LatencyRecorder kind) =>
-        new(kind.Timeout, kind.Calls.FloorAt(gate.Now));
 }

@@ -14,7 +14,6 @@ internal sealed class CancelledCalls
 
     private int _inARow;
     private long _firstAt;
-    private bool _hasWarned;
 
     public void OnAnswer()
     {
@@ -23,7 +22,7 @@ internal sealed class CancelledCalls
     }
 
     /// <summary>Records a call that does not count because its caller gave up.</summary>
-    /// <returns>Whether to warn, which is true at most once.</returns>
+    /// <returns>Whether that has gone on for long enough to warn.</returns>
     public bool Record(TimeSpan waited, TimeSpan now)
     {
         if (waited < MinWait)
@@ -31,7 +30,6 @@ internal sealed class CancelledCalls
         if (Volatile.Read(ref _inARow) == 0)
             Volatile.Write(ref _firstAt, now.Ticks);
         return Interlocked.Increment(ref _inARow) >= MinCalls
-            && now.Ticks - Volatile.Read(ref _firstAt) >= MinPeriod.Ticks
-            && !Interlocked.Exchange(ref _hasWarned, true);
+            && now.Ticks - Volatile.Read(ref _firstAt) >= MinPeriod.Ticks;
     }
 }

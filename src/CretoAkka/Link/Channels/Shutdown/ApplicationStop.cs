@@ -32,7 +32,7 @@ internal sealed class ApplicationStop : ReceiveActor
         _running = running;
         if (running > 0)
             return;
-        Context.Parent.Tell(ShutdownFlush.Done.Instance);
+        Context.Parent.Tell(new ShutdownFlush.Done());
         Context.Stop(Self);
     }
 }

@@ -13,7 +13,6 @@ namespace CretoAkka.Channels.Shutdown;
 /// tally in a termination hook, which Akka runs after the application's actors have stopped and before its loggers
 /// stop. This is no actor, because the application's actors may outlive all of the library's. Thread-safe.
 /// </summary>
-[SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
 internal sealed class LateMessages(IActorRef supervisor, StopTally tally, ILoggingAdapter log)
     : DirectActorRef(supervisor.Path / "late-messages", provider: null)
 {

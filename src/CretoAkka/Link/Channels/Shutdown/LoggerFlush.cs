@@ -8,7 +8,6 @@ namespace CretoAkka.Channels.Shutdown;
 /// Waits until Akka's loggers have handled what is in their mailboxes, but for at most two seconds. A logger that is
 /// stopped sooner passes the rest to the console. Thread-safe.
 /// </summary>
-[SuppressMessage("Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
 internal sealed class LoggerFlush : DirectActorRef
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);

@@ -44,7 +44,7 @@ internal sealed class MailboxFlush : ReceiveActor, IWithTimers
             _families?.Add(routees);
             OnFinished(Sender);
         });
-        Timers.StartPeriodicTimer(CheckDue.Instance, CheckDue.Instance, Interval);
+        Timers.StartPeriodicTimer(new CheckDue(), new CheckDue(), Interval);
         Await(actors);
     }
 
@@ -74,7 +74,7 @@ internal sealed class MailboxFlush : ReceiveActor, IWithTimers
             Check();
             return;
         }
-        Context.Parent.Tell(ShutdownFlush.Done.Instance);
+        Context.Parent.Tell(new ShutdownFlush.Done());
         Context.Stop(Self);
     }
 
@@ -106,8 +106,5 @@ internal sealed class MailboxFlush : ReceiveActor, IWithTimers
             Await(_families?.Unchecked() ?? []);
     }
 
-    private sealed class CheckDue : ILocalMessage, IDeadLetterSuppression
-    {
-        public static readonly CheckDue Instance = new();
-    }
+    private sealed record CheckDue : ILocalMessage, IDeadLetterSuppression;
 }

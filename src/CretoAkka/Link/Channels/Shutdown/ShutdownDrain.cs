@@ -1,6 +1,7 @@
 using Akka.Actor;
 using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Sessions;
 using CretoAkka.Sessions.Outbound;
@@ -45,24 +46,40 @@ internal sealed class ShutdownDrain(ICircuitView view, SendQueue queue, TimeSpan
         _isLast = request.IsLast;
         _timer?.Cancel();
         _timer = context.System.Scheduler.ScheduleTellRepeatedlyCancelable(
-            CheckInterval, CheckInterval, context.Self, CheckDue.Instance, context.Self);
+            CheckInterval, CheckInterval, context.Self, new CheckDue(), context.Self);
     }
 
-    /// <summary>
-    /// Returns whether the shutdown may go on, and leave any pending messages to its later stages. The first call in a
-    /// stage decides which messages the stage waits for.
-    /// </summary>
-    public bool IsStageOver(TimeSpan now)
+    /// <summary>Lets the shutdown continue, unless the pending messages are still worth waiting for.</summary>
+    public void Check(OutboundSession? session)
+    {
+        if (!IsStageOver(view.Now))
+        {
+            if (ShouldWait(session, view.Now))
+                return;
+            queue.EndAll(PendingOutcome.ShutDown);
+        }
+        Complete();
+    }
+
+    /// <summary>Lets the shutdown continue, if it is waiting.</summary>
+    public void Complete()
+    {
+        _timer?.Cancel();
+        _asker?.Tell(new ShutdownFlush.Done());
+        _asker = null;
+        _timer = null;
+    }
+
+    // Returns whether the shutdown may go on, and leave any pending messages to its later stages. The first call in a
+    // stage decides which messages the stage waits for.
+    private bool IsStageOver(TimeSpan now)
     {
         _stageEnd ??= queue.CountOffered();
         _backlogEnd ??= _stageEnd;
         return !queue.Messages.HasPendingAmongFirst(_stageEnd.Value) || now >= _deadline;
     }
 
-    /// <summary>Returns whether the pending messages are still worth waiting for.</summary>
-    /// <param name="session">The session with the peer, or null if there is none.</param>
-    /// <param name="now">The current time.</param>
-    public bool ShouldWait(OutboundSession? session, TimeSpan now)
+    private bool ShouldWait(OutboundSession? session, TimeSpan now)
     {
         RecordProgress(session, now);
         // Giving up ends the session too, which must not make the peer look as if it were still starting.
@@ -77,15 +94,6 @@ internal sealed class ShutdownDrain(ICircuitView view, SendQueue queue, TimeSpan
         var waits = (isReached || IsBack(queue.Grace?.Began, now)) && isAwaited;
         _gaveUpAt = waits ? _gaveUpAt : now;
         return waits;
-    }
-
-    /// <summary>Lets the shutdown continue, if it is waiting.</summary>
-    public void Complete()
-    {
-        _timer?.Cancel();
-        _asker?.Tell(ShutdownFlush.Done.Instance);
-        _asker = null;
-        _timer = null;
     }
 
     private void RecordProgress(OutboundSession? session, TimeSpan now)
@@ -107,8 +115,5 @@ internal sealed class ShutdownDrain(ICircuitView view, SendQueue queue, TimeSpan
         session is { LacksTarget: true } && !HasBacklog ? keepAlive / 4 : keepAlive * 2,
         view.P99 * 2);
 
-    private sealed class CheckDue : ChannelProtocol.IChannelMessage
-    {
-        public static readonly CheckDue Instance = new();
-    }
+    private sealed record CheckDue : ChannelProtocol.IChannelMessage;
 }

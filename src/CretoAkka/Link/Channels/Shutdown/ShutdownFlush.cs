@@ -84,7 +84,7 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
             OnAnswer();
         });
         Receive<TimeOver>(_ => End());
-        Timers.StartSingleTimer(TimeOver.Instance, TimeOver.Instance, begin.Timeout);
+        Timers.StartSingleTimer(new TimeOver(), new TimeOver(), begin.Timeout);
         Advance();
 
         Action[] DrainWith(Intake intake) =>
@@ -164,7 +164,7 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
 
     private void End()
     {
-        _asker.Tell(Done.Instance);
+        _asker.Tell(new Done());
         Context.Stop(Self);
     }
 
@@ -174,15 +174,9 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
     internal sealed record Begin(TimeSpan Timeout, bool IsLast = false) : ChannelProtocol.IChannelMessage;
 
     /// <summary>The flush is complete.</summary>
-    internal sealed class Done : ILocalMessage, IDeadLetterSuppression
-    {
-        public static readonly Done Instance = new();
-    }
+    internal sealed record Done : ILocalMessage, IDeadLetterSuppression;
 
     private sealed record Abandon(IActorRef Actor) : ILocalMessage;
 
-    private sealed class TimeOver : ILocalMessage
-    {
-        public static readonly TimeOver Instance = new();
-    }
+    private sealed record TimeOver : ILocalMessage;
 }

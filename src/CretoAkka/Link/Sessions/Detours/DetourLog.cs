@@ -1,4 +1,5 @@
 using Akka.Event;
+using CretoAkka.Core;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Sessions.Detours;
@@ -6,10 +7,7 @@ namespace CretoAkka.Sessions.Detours;
 /// <summary>Announces detours, and says once why a detour or one of its messages is refused. Thread-safe.</summary>
 internal sealed class DetourLog(ILoggingAdapter log, Action<object> publish)
 {
-    // Peer names come from the network, so the number of logged names needs a limit.
-    private const int MaxLogged = 1000;
-
-    private readonly HashSet<(string Peer, string Reason)> _logged = [];
+    private readonly Once _once = new();
 
     /// <summary>Announces that the frames for a peer take another path. Null stands for the direct link.</summary>
     public void Changed(PeerId peer, string? before, string? after)
@@ -30,25 +28,19 @@ internal sealed class DetourLog(ILoggingAdapter log, Action<object> publish)
 
     public void Refused(PeerId from, string reason)
     {
-        if (IsFirst(from.Value, reason))
+        if (_once.IsFirst((from, reason)))
             log.Warning("Messages of a detour that come from {Peer} are dropped: {Reason}", from, reason);
     }
 
     public void NotPassed(PeerId to, string reason)
     {
-        if (IsFirst(to.Value, reason))
+        if (_once.IsFirst((to, reason)))
             log.Warning("Messages of a detour are not passed on to {Peer}: {Reason}", to, reason);
     }
 
     public void NoMembers()
     {
-        if (IsFirst("", nameof(NoMembers)))
+        if (_once.IsFirst())
             log.Warning("No detour is tried, because no members are declared. Set creto.quorum.members");
-    }
-
-    private bool IsFirst(string peer, string reason)
-    {
-        lock (_logged)
-            return _logged.Count < MaxLogged && _logged.Add((peer, reason));
     }
 }

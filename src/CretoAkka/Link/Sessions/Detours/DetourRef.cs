@@ -7,8 +7,6 @@ namespace CretoAkka.Sessions.Detours;
 /// Sends session messages to a member through a carrier. It is also the sender of the messages that have come that way,
 /// so that their answers return the same way. Thread-safe.
 /// </summary>
-[System.Diagnostics.CodeAnalysis.SuppressMessage(
-    "Design", "MA0097", Justification = "Akka orders references by their paths; nobody orders these.")]
 internal sealed class DetourRef(Carriers carriers, PeerId carrier, PeerId addressee, IActorRefProvider provider)
     : DirectActorRef(provider.RootPath / "detour" / Uri.EscapeDataString(carrier.Value), provider)
 {

@@ -111,7 +111,7 @@ internal sealed class MailboxLimit(ICircuitView view, NodeContext node)
         if (!IsReached)
             return hasProgress;
         view.Peer.FloodedAt = now;
-        node.MessageLog.MailboxLimit(view.Peer.Id, _backlogs.MaxBy(pair => pair.Value.Bytes).Key.Path);
+        node.MessageLog.Inbound.MailboxLimit(view.Peer.Id, _backlogs.MaxBy(pair => pair.Value.Bytes).Key.Path);
         return hasProgress;
     }
 }

@@ -84,7 +84,7 @@ internal sealed class PeerSessions
         _records.FindAll(old => old.State == SessionState.Displaced && now - old.Since > Retention).ForEach(End);
         if (CountBegun() > MaxDisplaced)
         {
-            _node.MessageLog.TooManySessions(_peer, MaxDisplaced + 1);
+            _node.MessageLog.Sessions.TooManySessions(_peer, MaxDisplaced + 1);
             return;
         }
         var session = new SessionRecord(nonce, process, this) { Proof = proof, Alias = alias };

@@ -121,12 +121,12 @@ internal sealed class TargetDispatcher(
         {
             limit.EndWait();
             anomalies.Increment(SessionAnomaly.UnreadablePayload);
-            node.MessageLog.NoMemory(view.Peer.Id, name, isDropped: true);
+            node.MessageLog.Inbound.NoMemory(view.Peer.Id, name, isDropped: true);
             return false;
         }
         limit.OnNoMemory();
         node.Heap.OnOutOfMemory(payload.Bytes, view.Now);
-        node.MessageLog.NoMemory(view.Peer.Id, name, isDropped: false);
+        node.MessageLog.Inbound.NoMemory(view.Peer.Id, name, isDropped: false);
         return true;
     }
 
@@ -170,11 +170,11 @@ internal sealed class TargetDispatcher(
     public void ReportUnreadable(string manifest, string reason)
     {
         anomalies.Increment(SessionAnomaly.UnreadablePayload);
-        node.MessageLog.NotRead(view.Peer.Id, manifest, reason);
+        node.MessageLog.Inbound.NotRead(view.Peer.Id, manifest, reason);
     }
 
     /// <summary>Logs deliveries that the target did not confirm in time.</summary>
-    public void ReportUnconfirmed(int count) => node.MessageLog.Unconfirmed(view.Peer.Id, count);
+    public void ReportUnconfirmed(int count) => node.MessageLog.Inbound.Unconfirmed(view.Peer.Id, count);
 
     private ReadMessage Read(in Payload payload)
     {
@@ -251,7 +251,7 @@ internal sealed class TargetDispatcher(
         else if (view.Peer.Channel.ReplyTargets is { HasOverflowed: true })
             node.MessageLog.ReplyDropped(view.Peer.Id, message, DropReporter.RecipientForgotten, view.Peer.Actor);
         else
-            node.MessageLog.Drop(message, DropReporter.RecipientEnded(view.Peer.Id), view.Peer.Actor);
+            node.MessageLog.Dropped.Publish(message, DropReporter.RecipientEnded(view.Peer.Id), view.Peer.Actor);
         return Dispatched.Elsewhere;
     }
 

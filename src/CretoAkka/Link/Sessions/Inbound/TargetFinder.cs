@@ -13,13 +13,12 @@ internal sealed class TargetFinder(ExtendedActorSystem system, Action<string>? o
     private const string Users = "user";
 
     private string? _path;
-    private IActorRef? _found;
 
     /// <summary>The result of the latest lookup. Null if there was no lookup, or if it found no actor.</summary>
-    public IActorRef? Last => _found;
+    public IActorRef? Last { get; private set; }
 
     /// <summary>Forgets the latest lookup.</summary>
-    public void Forget() => _found = null;
+    public void Forget() => Last = null;
 
     /// <summary>
     /// Returns the application's actor at a path, or null if there is none. The library's own actors are never
@@ -27,11 +26,11 @@ internal sealed class TargetFinder(ExtendedActorSystem system, Action<string>? o
     /// </summary>
     public IActorRef? Find(string path)
     {
-        if (path == _path && _found is not null && !LiveActor.HasStopped(_found))
-            return _found;
-        _found = Resolve(path);
+        if (path == _path && Last is not null && !LiveActor.HasStopped(Last))
+            return Last;
+        Last = Resolve(path);
         _path = path;
-        return _found;
+        return Last;
     }
 
     /// <summary>Returns whether a path can name an actor of the application.</summary>

@@ -46,11 +46,11 @@ internal sealed class TargetWatch(Peer peer, NodeContext node, SessionPolicy pol
             peer.FloodedAt = now;
             var isFair = _actor!.Queue is FairMailbox;
             var isInOrder = !isFair && !_actor.MayReorder;
-            node.MessageLog.Flood(peer.Id, target!.Path, _monitor.Share.Messages, isFair, isInOrder);
+            node.MessageLog.Inbound.Flood(peer.Id, target!.Path, _monitor.Share.Messages, isFair, isInOrder);
         }
         if (State == MailboxState.Stuck && before != State)
         {
-            node.MessageLog.Stuck(target!.Path);
+            node.MessageLog.Inbound.Stuck(target!.Path);
             node.StuckTargets.Observe(target, stuckAt: now);
         }
         return State != before;

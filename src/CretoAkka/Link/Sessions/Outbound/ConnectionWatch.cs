@@ -77,7 +77,7 @@ internal sealed class ConnectionWatch(CircuitGate gate, IPeerTransport transport
             _lostAt = null;
             if (isEstablished && paths is not { HasDetour: true } && gate.Circuit.AdmitsFreely
                 && gate.TryAdmitProbe(now, TimeSpan.Zero, out var permit))
-                gate.CompleteProbe(permit, Outcome.Failure, FailureCause.Disconnected);
+                gate.Outcomes.CompleteProbe(permit, Outcome.Failure, FailureCause.Disconnected);
         }
         if (SilentAt <= now)
         {

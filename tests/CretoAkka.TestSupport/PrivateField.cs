@@ -1,11 +1,15 @@
 using System.Reflection;
 
-namespace CretoAkka.Tests.Support;
+namespace CretoAkka.TestSupport;
 
-/// <summary>Accesses a private counter, so that a test can start it just below its limit.</summary>
+/// <summary>
+/// Accesses a private field, so that a test can start a counter just below its limit, or see that memory is freed.
+/// </summary>
 internal static class PrivateField
 {
     public static T Get<T>(object owner, string name) => (T)Find(owner.GetType(), name).GetValue(owner)!;
+
+    public static int CountOf(object owner, string name) => Get<System.Collections.ICollection>(owner, name).Count;
 
     public static void Set(object owner, string name, object value) =>
         Find(owner.GetType(), name).SetValue(owner, value);

@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
+using CretoAkka.Configuration;
 using CretoAkka.Configuration.Hocon;
 
-namespace CretoAkka.Configuration;
+namespace CretoAkka.Node.Commands;
 
 /// <summary>
 /// Formats configurations and their problems as human-readable text. Lines end in a line feed, and the text does not

@@ -1,0 +1,131 @@
+using Akka.Actor;
+using CretoAkka.Core;
+using CretoAkka.Core.Circuits;
+using CretoAkka.Gates;
+using CretoAkka.Sessions;
+using CretoAkka.Sessions.Detours;
+using CretoAkka.Sessions.Inbound;
+using static CretoAkka.Sessions.ChannelProtocol;
+using static CretoAkka.Sessions.SessionProtocol;
+
+namespace CretoAkka.Channels;
+
+/// <summary>
+/// Passes what a peer sends to the session that it is for, and tells the grace period of each sign of life. Used only
+/// by the circuit's actor.
+/// </summary>
+internal sealed class ChannelReceiver(PeerChannel channel, CircuitGate gate, NodeContext node, AnomalyCounts anomalies)
+{
+    private TargetFinder? _targets;
+    private DetourRef? _detour; // The sender of the latest message that came through a carrier.
+
+    /// <summary>The session in which the peer sends. Null until its first message.</summary>
+    public InboundSession? Session { get; private set; }
+
+    // The actor of this node that the peer sends to. A peer whose frames have stopped may have restarted or removed
+    // this node, and then no longer knows that actor. One that uses an alias may have several targets on this node.
+    public IActorRef? LocalTarget =>
+        gate.Now - gate.Peer.Liveness.HeardAt <= 2 * channel.Policy.KeepAlive && Session is { UsesAlias: false }
+            ? _targets?.Last
+            : null;
+
+    /// <summary>Handles a message of either session.</summary>
+    public void Receive(ISessionMessage message, IActorRef sender, TimeSpan now)
+    {
+        if (channel.Owner.State == CircuitState.Closed)
+        {
+            var lastAckAt = gate.Peer.Liveness.LastAckAt;
+            Dispatch(message, sender, now);
+            if (HasSuspectReturned(lastAckAt, now))
+                channel.BeginDrain(now);
+            return;
+        }
+        var (wasSilent, process) = (gate.Peer.IsSilent(channel.Policy.KeepAlive, now), Session?.Process ?? 0);
+        var wasStuck = channel.Session is { IsTargetStuck: true };
+        var activity = Dispatch(message, sender, now);
+        var isStuck = channel.Session is { IsTargetStuck: true };
+        var hasGoneOn = wasStuck && !isStuck; // This report may come in an acknowledgement that answers nothing.
+        if ((activity == PeerActivity.None && !hasGoneOn) || MayBeReplayed(message, sender))
+            return;
+        var sign = (Session?.Process ?? 0) != process ? SignOfLife.NewProcess
+            : wasSilent || hasGoneOn ? SignOfLife.AfterPause
+            : isStuck ? SignOfLife.WhileTargetIsStuck
+            : sender is DetourRef ? SignOfLife.ThroughCarrier
+            : gate.Circuit.IsKeptOpenByApplication && gate.Peer.Liveness.LastAckAt >= now ? SignOfLife.WhileCallsFail
+            : gate.Circuit.OpenedBy == OutcomeSource.Session ? SignOfLife.AfterFailedSession
+            : SignOfLife.None;
+        channel.Queue.Grace?.OnHeard(sign, activity == PeerActivity.NewData, now);
+    }
+
+    /// <summary>Handles a message that came through a carrier.</summary>
+    public void Receive(CameByDetour came, TimeSpan now)
+    {
+        gate.Peer.Intake.Remove(came.Carrier, came.Bytes);
+        if (_detour?.Carrier != came.Carrier)
+            _detour = node.Carriers.Through(came.Carrier, gate.Peer.Id);
+        Receive(came.Message, _detour, now);
+    }
+
+    /// <summary>Sends the acknowledgement that is waiting.</summary>
+    public void FlushAck() => Session?.SendAck(gate.Now, mayWait: false);
+
+    /// <summary>Forgets the target, which a new session or another node may not know.</summary>
+    public void ForgetTarget() => _targets?.Forget();
+
+    /// <summary>Ends the session, because the peer was removed.</summary>
+    public void Retire()
+    {
+        Session?.Retire();
+        Session = null;
+    }
+
+    // A member beyond the isolation budget stays closed through its outage, so no transition begins the drain rate. If
+    // it began during the silence, it would hold back the very messages that tell the peer that this node is back.
+    private bool HasSuspectReturned(TimeSpan? ackBefore, TimeSpan now) =>
+        gate.Circuit.IsSuspected && node.Settings.Fallback.DrainRate > 0 && gate.Peer.Liveness.LastAckAt >= now
+        && !Times.IsWithin(ackBefore, node.Settings.Session.MinTimeout, now);
+
+    private PeerActivity Dispatch(ISessionMessage message, IActorRef sender, TimeSpan now)
+    {
+        switch (message)
+        {
+            case IDetoured hop:
+                if ((Session ??= CreateInbound()).Open(hop) is { } detoured)
+                    node.Carriers.Receive(gate.Peer.Id, detoured);
+                return PeerActivity.None;
+            case IInbound inbound:
+                return OnInbound(inbound, sender, now);
+            case IAnswer answer:
+                channel.Session?.OnAnswer(answer, sender, now);
+                if (channel.Session is { IsAnsweredByAnother: true })
+                    channel.Queue.Grace?.OnProcessGone();
+                return gate.Peer.Liveness.LastAckAt >= now ? PeerActivity.Alive : PeerActivity.None;
+            default:
+                return PeerActivity.None;
+        }
+    }
+
+    // A carrier can replay a ping, so such a ping does not show that its sender is alive.
+    private static bool MayBeReplayed(ISessionMessage message, IActorRef sender) =>
+        message is Hello && sender is DetourRef;
+
+    private PeerActivity OnInbound(IInbound inbound, IActorRef sender, TimeSpan now)
+    {
+        if (!MayBeReplayed(inbound, sender))
+            gate.Peer.Liveness.OnHeard(now);
+        if (inbound.Ack is { } ack && !node.OpenSessions.TryPass(ack, except: gate.Peer))
+            channel.Session?.OnAnswer(ack, sender, now);
+        if (inbound is Hello)
+            ForgetTarget();
+        var activity = (Session ??= CreateInbound()).Handle(inbound, sender, now);
+        channel.Session?.OnPeerActivity(inbound, sender, activity, now);
+        return activity;
+    }
+
+    private InboundSession CreateInbound()
+    {
+        _targets = new((ExtendedActorSystem)channel.Owner.Context.System, node.MessageLog.Inbound.Deployed);
+        var dispatcher = new TargetDispatcher(gate, node, _targets, anomalies, () => channel.Watches);
+        return new(gate.Peer, node, channel.Policy, dispatcher, anomalies, () => channel.Session?.Transport);
+    }
+}
