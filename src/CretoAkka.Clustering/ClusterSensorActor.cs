@@ -347,7 +347,8 @@ internal sealed class ClusterSensorActor : ReceiveActor, IWithTimers
 
     private void DeclareMembers()
     {
-        if (_options.DeclaresMembers && _table.IsMember && _circuits.Parts.Members.SetMembersOfCluster(_table.Members) is { } epoch)
+        if (_options.DeclaresMembers && _table.IsMember
+            && _circuits.Parts.Members.SetMembersOfCluster(_table.Members) is { } epoch)
             _log.Info("Members of epoch {Epoch}: {Members}", epoch, string.Join(", ", _table.Members));
     }
 

@@ -155,7 +155,9 @@ internal sealed class HttpCheckRun(CheckEndpoint endpoint) : ICheckRun
         // The path may be the peer's readiness check, which fails until that peer has a quorum, and so until this node
         // lets it in again.
         if (endpoint.Owner.Options.IsFailure(response))
-            return endpoint.Owner.Circuits.Parts.Members.MissesTooManyMembers ? CheckResult.Passed : new(CheckVerdict.No, problem);
+            return endpoint.Owner.Circuits.Parts.Members.MissesTooManyMembers
+                ? CheckResult.Passed
+                : new(CheckVerdict.No, problem);
         return (int)response.StatusCode is >= 400 and < 500 ? new(CheckVerdict.Passed, problem) : CheckResult.Passed;
     }
 

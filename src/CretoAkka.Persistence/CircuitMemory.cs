@@ -35,7 +35,8 @@ public static class CircuitMemory
         var store = SnapshotStores.Start(system, settings, $"store-of-{name}");
         var restoration = new Restoration();
         var memory = system.SystemActorOf(
-            MemoryActor.Props(circuits.Parts.Memory, store, $"{circuits.Self}/{name}", TimeOf(system), restoration), name);
+            MemoryActor.Props(circuits.Parts.Memory, store, $"{circuits.Self}/{name}", TimeOf(system), restoration),
+            name);
         ShutdownTasks.Get(system).Add(phase => phase.Ask(memory, new MemoryActor.SaveNow(), SaveTimeout));
         if (!restoration.Wait(settings.RestoreTimeout))
             system.Log.Error(

@@ -10,16 +10,16 @@ using CretoAkka.Circuits;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Diagnostics;
-using CretoAkka.Fallback;
+using CretoAkka.Facade;
 using CretoAkka.Gates;
 using CretoAkka.Latency;
 using CretoAkka.Metrics;
-using CretoAkka.Facade;
 using CretoAkka.Payloads;
 using CretoAkka.Peers;
 using CretoAkka.Quorums;
 using CretoAkka.Sessions;
 using CretoAkka.Sessions.Inbound;
+using CretoAkka.StandIns;
 using CretoAkka.Transports;
 using CretoAkka.Wire;
 

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using Akka.Actor;
 using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
-using CretoAkka.Gates.Calls;
+using CretoAkka.Gates.CallRules;
 using CretoAkka.Latency;
 
 namespace CretoAkka;

@@ -3,7 +3,7 @@ using Akka.Actor;
 using CretoAkka.AkkaInternals;
 using CretoAkka.Calls;
 using CretoAkka.Gates;
-using CretoAkka.Gates.Calls;
+using CretoAkka.Gates.CallRules;
 using CretoAkka.Latency;
 
 namespace CretoAkka;
@@ -298,7 +298,8 @@ public sealed partial class PeerCircuits
         ArgumentNullException.ThrowIfNull(kind);
         var gate = _peers.Peek(peer);
         var isShared = kind.Length == 0 || gate.Calls.Kinds.All.Length == CallKinds.Max;
-        return gate.Timeouts.StatsOf(gate.Calls.Kinds.Find(kind) ?? (isShared ? gate.Latency : new(gate.Peer.Settings)));
+        return gate.Timeouts.StatsOf(
+            gate.Calls.Kinds.Find(kind) ?? (isShared ? gate.Latency : new(gate.Peer.Settings)));
     }
 
     // Thrown to the caller at once: a missing operation is the caller's mistake, not a failure of the peer.

@@ -3,7 +3,7 @@ using CretoAkka.Calls;
 using CretoAkka.Circuits;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
-using CretoAkka.Gates.Calls;
+using CretoAkka.Gates.CallRules;
 using CretoAkka.Latency;
 using CretoAkka.Peers;
 using CretoAkka.Sessions;

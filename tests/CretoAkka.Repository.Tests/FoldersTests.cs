@@ -27,7 +27,7 @@ public sealed class FoldersTests
         "Diagnostics",
         "Gates", "Latency", // Breaker
         "Logs", "Queues", "References", "Transports", "Sessions", "Channels", // Link
-        "Quorums", "Fallback", "Circuits", "Peers", // Actors
+        "Quorums", "StandIns", "Circuits", "Peers", // Actors
         "Calls", "Asks", "Facade", "",
     ];
 

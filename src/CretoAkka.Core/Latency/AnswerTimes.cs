@@ -117,6 +117,6 @@ internal readonly record struct Asked(TimeSpan At, long Number, bool WasIdle);
 
 /// <summary>What to expect of a request to one peer. The default value expects nothing.</summary>
 /// <param name="Expected">The time by which the peer is ranked. Null if it is unknown.</param>
-/// <param name="Patience">The time after which the answer is late.</param>
+/// <param name="LateAfter">The time after which the answer is late.</param>
 /// <param name="IsStale">Whether the peer has not been asked for a while, and may have become faster.</param>
-internal readonly record struct AnswerForecast(TimeSpan? Expected, TimeSpan Patience, bool IsStale);
+internal readonly record struct AnswerForecast(TimeSpan? Expected, TimeSpan LateAfter, bool IsStale);

@@ -87,9 +87,9 @@ internal abstract class LinkCircuit(LinkPolicy policy)
 /// <summary>
 /// Extends <see cref="LinkCircuit"/> with the gate, for the parts of the link that get permits and report outcomes.
 /// </summary>
-internal sealed class LinkCircuit<TPermit>(ICircuitDoor<TPermit> gate, LinkPolicy policy) : LinkCircuit(policy)
+internal sealed class LinkCircuit<TPermit>(ILinkGate<TPermit> gate, LinkPolicy policy) : LinkCircuit(policy)
 {
-    public ICircuitDoor<TPermit> Gate => gate;
+    public ILinkGate<TPermit> Gate => gate;
 
     public override TimeSpan OpenTimeout => gate.OpenTimeout;
 

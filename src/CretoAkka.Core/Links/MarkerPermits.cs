@@ -28,7 +28,7 @@ internal sealed class MarkerPermits<TPermit>(LinkCircuit<TPermit> circuit)
     /// <summary>Whether the circuit refused the permit for the last marker that was due.</summary>
     public bool LacksPermit { get; private set; }
 
-    private ICircuitDoor<TPermit> Gate => circuit.Gate;
+    private ILinkGate<TPermit> Gate => circuit.Gate;
 
     /// <summary>Returns the time at which the next marker must be sent.</summary>
     /// <param name="scheduled">The time at which the session's schedule asks for the next marker.</param>

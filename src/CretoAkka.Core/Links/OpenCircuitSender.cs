@@ -8,9 +8,9 @@ namespace CretoAkka.Core.Links;
 /// Sends the most important messages at a limited rate while the circuit is open or half-open. This lets a healthy peer
 /// keep up with its protocol while an operator holds its circuit open. Not thread-safe.
 /// </summary>
-internal sealed class OpenCircuitSender<TItem>(LinkCircuit circuit, IPeerWay<TItem> transport)
+internal sealed class OpenCircuitSender<TItem>(LinkCircuit circuit, ILinkTransport<TItem> transport)
 {
-    private TricklePace _pace = new(circuit.Policy.ProbeInterval);
+    private OpenRateLimit _pace = new(circuit.Policy.ProbeInterval);
 
     // The number of the last batch's marker. The marker's acknowledgement shows which messages arrived. The marker has
     // no permit, so it counts as neither success nor failure.
@@ -25,7 +25,7 @@ internal sealed class OpenCircuitSender<TItem>(LinkCircuit circuit, IPeerWay<TIt
 
     public void EndSession() => _marker = 0;
 
-    public void OnPeerActivity() => _pace = _pace.Heard();
+    public void OnPeerActivity() => _pace = _pace.OnPeerActivity();
 
     public void OnSettled(in SettledMarker marker, TimeSpan now)
     {

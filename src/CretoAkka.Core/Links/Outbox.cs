@@ -10,7 +10,7 @@ internal sealed class Outbox<TItem>(
     LinkCircuit circuit,
     OutboundQueue<TItem> queue,
     DrainPace pace,
-    IPeerWay<TItem> transport,
+    ILinkTransport<TItem> transport,
     Action<bool, TimeSpan> countBulk)
 {
     private readonly FormerReceivers<TItem> _formerReceivers = new();
@@ -23,7 +23,7 @@ internal sealed class Outbox<TItem>(
 
     public DrainPace Pace => pace;
 
-    public IPeerWay<TItem> Transport => transport;
+    public ILinkTransport<TItem> Transport => transport;
 
     /// <summary>Moves a waiting message from the queue to the messages in flight.</summary>
     public void Dequeue(Pending<TItem> message)

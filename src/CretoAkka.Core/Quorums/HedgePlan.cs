@@ -7,22 +7,15 @@ namespace CretoAkka.Core.Quorums;
 /// The fastest members are asked until the expected replies would have the needed weight in each set. No reply is
 /// expected from a member that is late or has no forecast. So without forecasts, all members are asked at once.
 /// </remarks>
-internal sealed class HedgePlan
+internal sealed class HedgePlan(QuorumTally tally, AnswerForecast[] forecasts)
 {
-    private readonly QuorumTally _tally;
-    private readonly AnswerForecast[] _forecasts;
-    private readonly int[] _ranking;
-    private readonly bool[] _isAsked;
-    private readonly bool[] _isExpected;
-    private bool _hasBegun;
+    // The members in the order of their forecasts, and equal ones by their numbers.
+    private readonly int[] _ranking =
+        [.. Enumerable.Range(0, forecasts.Length).OrderBy(m => forecasts[m].Expected ?? TimeSpan.MaxValue)];
 
-    /// <summary>Ranks the members of a tally by their forecasts, and equal ones by their numbers.</summary>
-    public HedgePlan(QuorumTally tally, AnswerForecast[] forecasts)
-    {
-        (_tally, _forecasts) = (tally, forecasts);
-        _ranking = [.. Enumerable.Range(0, forecasts.Length).OrderBy(m => forecasts[m].Expected ?? TimeSpan.MaxValue)];
-        (_isAsked, _isExpected) = (new bool[forecasts.Length], new bool[forecasts.Length]);
-    }
+    private readonly bool[] _isAsked = new bool[forecasts.Length];
+    private readonly bool[] _isExpected = new bool[forecasts.Length];
+    private bool _hasBegun;
 
     /// <summary>When the expected replies are late. Null if nobody else could be asked then.</summary>
     public TimeSpan? LateAt { get; private set; }
@@ -40,15 +33,15 @@ internal sealed class HedgePlan
             LateAt = null;
         }
         List<int>? next = null;
-        Span<Int128> missing = stackalloc Int128[_tally.Sets.Count];
+        Span<Int128> missing = stackalloc Int128[tally.Sets.Count];
         for (var set = 0; set < missing.Length; set++)
-            missing[set] = _tally.Sets[set].Needed - _tally.Agreed(set) - ExpectedWeight(set);
+            missing[set] = tally.Sets[set].Needed - tally.Agreed(set) - ExpectedWeight(set);
         var wantsSpare = !_hasBegun;
         var canHedge = false;
         foreach (var member in _ranking)
         {
-            var forecast = _forecasts[member];
-            if (_isAsked[member] || !_tally.IsOpen(member))
+            var forecast = forecasts[member];
+            if (_isAsked[member] || !tally.IsOpen(member))
                 continue;
             var isNeeded = IsNeeded(member, missing);
             if (!isNeeded && !(wantsSpare && forecast.IsStale))
@@ -64,8 +57,8 @@ internal sealed class HedgePlan
             {
                 _isExpected[member] = true;
                 for (var set = 0; set < missing.Length; set++)
-                    missing[set] -= _tally.Sets[set].Weights[member];
-                LateAt = Times.Max(LateAt ?? now, now + forecast.Patience);
+                    missing[set] -= tally.Sets[set].Weights[member];
+                LateAt = Times.Max(LateAt ?? now, now + forecast.LateAfter);
             }
         }
         _hasBegun = true;
@@ -77,7 +70,7 @@ internal sealed class HedgePlan
     {
         for (var set = 0; set < missing.Length; set++)
         {
-            if (missing[set] > 0 && _tally.Sets[set].Weights[member] > 0)
+            if (missing[set] > 0 && tally.Sets[set].Weights[member] > 0)
                 return true;
         }
         return false;
@@ -87,7 +80,7 @@ internal sealed class HedgePlan
     {
         var sum = Int128.Zero;
         foreach (var member in _ranking)
-            sum += _isExpected[member] && _tally.IsOpen(member) ? _tally.Sets[set].Weights[member] : 0;
+            sum += _isExpected[member] && tally.IsOpen(member) ? tally.Sets[set].Weights[member] : 0;
         return sum;
     }
 }

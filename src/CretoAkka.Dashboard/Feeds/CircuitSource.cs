@@ -70,7 +70,7 @@ internal sealed class CircuitSource(
             quorum.Membership is { } members ? new(found.Self, quorum, members, alert, runbook) : null,
             [.. peers.Select(Read)])
         {
-            Headline = PlainWords.Headline(found.Self.Value, quorum, groups, peers),
+            Headline = Explanations.Headline(found.Self.Value, quorum, groups, peers),
             Groups = GroupsJson.Of(groups),
             SeemsCutOff = !quorum.IsQuorumReached && found.Parts.Members.SeemsCutOff,
             NotReady = quorum.IsQuorumReached ? options.Readiness?.FindFault() : null,
@@ -81,7 +81,7 @@ internal sealed class CircuitSource(
         CircuitJson Read(PeerReport peer)
         {
             var (isCharged, fault) = (quorum.Charged.Contains(peer.Peer), Timeline.EvidenceAgainst(peer.Peer));
-            var (recent, evidence) = (Timeline.Recent.Of(peer), isCharged ? PlainWords.Of(fault) : null);
+            var (recent, evidence) = (Timeline.Recent.Of(peer), isCharged ? Explanations.Of(fault) : null);
             var isUnsafe = areTooManyFaulty && isCharged && quorum.WeightOf([peer.Peer]) > 0;
             return new(peer, quorum.Membership)
             {

@@ -188,7 +188,7 @@ internal static class Entries
         CircuitProtocol.TripObserved e => new EntryJson
         {
             Kind = EntryKind.Observed, Peer = e.Peer.Value, Word = "WouldOpen", Cause = e.Cause.ToString(),
-            Why = PlainWords.Of(e.Cause),
+            Why = Explanations.Of(e.Cause),
         },
         CircuitProtocol.ConnectionQuarantined e => new EntryJson
         {
@@ -199,7 +199,7 @@ internal static class Entries
         QuorumProtocol.EvidenceReported e => new EntryJson
         {
             Kind = EntryKind.Evidence, Peer = e.Peer.Value, Word = "Evidence", Cause = e.Kind.ToString(),
-            Why = PlainWords.Of(e.Kind),
+            Why = Explanations.Of(e.Kind),
         },
         QuorumProtocol.SafetyAlarm e => Quorum("SafetyAlarm", $"{string.Join(", ", e.Signers)} are proven faulty"),
         QuorumProtocol.BudgetExceeded e =>
@@ -234,7 +234,7 @@ internal static class Entries
 
     // The outage knows more than the event, such as the exception. But a later event has a cause of its own.
     private static string WhyOf(TransitionCause cause, CircuitStats stats) =>
-        stats.Outage is { } outage && outage.Cause == cause ? PlainWords.Of(outage) : PlainWords.Of(cause);
+        stats.Outage is { } outage && outage.Cause == cause ? Explanations.Of(outage) : Explanations.Of(cause);
 
     private static EntryJson Detour(PeerId peer, string word, string cause) =>
         new() { Kind = EntryKind.Detour, Peer = peer.Value, Word = word, Cause = cause };

@@ -42,7 +42,7 @@ internal static class Troubles
         {
             Since = dated?.Since ?? flapping,
             Cause = (outage?.Cause ?? TransitionCause.None).ToString(),
-            Why = evidence ?? (outage is { } current ? PlainWords.Of(current) : WhyWhileClosed(alert)),
+            Why = evidence ?? (outage is { } current ? Explanations.Of(current) : WhyWhileClosed(alert)),
             Failure = outage is { Failure: not FailureCause.Unspecified and var failure } ? failure.ToString() : null,
             FailedProbes = outage?.FailedProbes ?? 0,
             Alert = alert,

@@ -38,7 +38,7 @@ internal sealed class ControlCommands(CircuitSource source, string from, DateTim
             circuits.ActorSystem.Log.Warning(
                 "Circuit {Peer} of {Instance}: an operator sent {Command} over HTTP from {Address}, {Result}",
                 peer, circuits.Instance, act, from, reply);
-        source.Timeline.Add(Entries.Act(id, act, reply.ToString(), from) with { Why = PlainWords.Of(reply) });
+        source.Timeline.Add(Entries.Act(id, act, reply.ToString(), from) with { Why = Explanations.Of(reply) });
         return new(
             reply == CommandReply.Done ? StatusCodes.Status200OK : StatusCodes.Status409Conflict,
             "",

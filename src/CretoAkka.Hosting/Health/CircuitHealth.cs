@@ -48,7 +48,8 @@ internal static class CircuitHealth
         }
         if (cut > members.Rule.Faulty)
             return Unhealthy(
-                Invariant($"{trouble} Their weight is {cut}; the protocol tolerates {members.Rule.Faulty}."), data: data);
+                Invariant($"{trouble} Their weight is {cut}; the protocol tolerates {members.Rule.Faulty}."),
+                data: data);
         return WithQuorum(trouble, data);
     }
 

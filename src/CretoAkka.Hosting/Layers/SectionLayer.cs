@@ -19,7 +19,7 @@ internal sealed partial class SectionLayer
         from setting in CretoConfiguration.Reference.Effective()
         let segments = setting.Key.Split('.')[1..]
         from length in Enumerable.Range(1, segments.Length)
-        select string.Join('.', segments[..length])).Distinct().ToDictionary(Plain, path => path.Split('.')[^1]));
+        select string.Join('.', segments[..length])).Distinct().ToDictionary(Normalized, path => path.Split('.')[^1]));
 
     // .NET's configuration ignores the case of names too, so a name is spelt as in HOCON or the options, else as in
     // the first provider that has it. Variables and arguments, which only tune what others name, come last.
@@ -96,13 +96,13 @@ internal sealed partial class SectionLayer
     // the circuit-breaker section, so the second lookup tries that section.
     private static string SegmentOf(string inside, string name)
     {
-        var path = Plain(inside.Length == 0 ? name : $"{inside}.{name}");
+        var path = Normalized(inside.Length == 0 ? name : $"{inside}.{name}");
         return Segments.Value.GetValueOrDefault(path)
             ?? Segments.Value.GetValueOrDefault($"circuitbreaker.{path}")
             ?? Key.Of(name);
     }
 
-    private static string Plain(string path) => path
+    private static string Normalized(string path) => path
         .Replace("-", "", StringComparison.Ordinal).Replace("_", "", StringComparison.Ordinal).ToLowerInvariant();
 
     // .NET's configuration has a value for each item of a list, so that a later source can replace one item.

@@ -49,7 +49,7 @@ internal sealed class Upload : IBodyObserver
         null or ByteArrayContent or ReadOnlyMemoryContent => null,
         OneWayContent earlier => earlier.Upload,
         _ when ContentTypes.Has(content, ContentTypes.Grpc) => null,
-        _ => IsPlainStream(content) || IsFramework(next) ? new(content, calls) : null,
+        _ => IsStreamContent(content) || IsFramework(next) ? new(content, calls) : null,
     };
 
     /// <summary>Begins an attempt, and gives the request the content that is measured.</summary>
@@ -64,7 +64,7 @@ internal sealed class Upload : IBodyObserver
     /// <remarks>A plain stream stays replaced, because a later handler may have buffered it for a retry.</remarks>
     public void End(HttpRequestMessage request)
     {
-        if (request.Content == _observed && !IsPlainStream(_original))
+        if (request.Content == _observed && !IsStreamContent(_original))
             request.Content = _original;
     }
 
@@ -88,7 +88,7 @@ internal sealed class Upload : IBodyObserver
         }
     }
 
-    private static bool IsPlainStream(HttpContent content) => content.GetType() == typeof(StreamContent);
+    private static bool IsStreamContent(HttpContent content) => content.GetType() == typeof(StreamContent);
 
     private static bool IsOneWay(Type content) => content != typeof(HttpContent)
         && (content.Assembly == typeof(HttpContent).Assembly || IsOneWay(content.BaseType!));

@@ -12,10 +12,10 @@ namespace CretoAkka.Node.Operators;
 
 /// <summary>An HTTP client for a node's dashboard endpoints.</summary>
 /// <param name="url">The node's address.</param>
-/// <param name="patience">The timeout for a response or the next stream event. Null means 10 s.</param>
-internal sealed class NodeClient(NodeUrl url, TimeSpan? patience = null) : IDisposable
+/// <param name="timeout">The timeout for a response or the next stream event. Null means 10 s.</param>
+internal sealed class NodeClient(NodeUrl url, TimeSpan? timeout = null) : IDisposable
 {
-    private readonly TimeSpan _patience = patience ?? TimeSpan.FromSeconds(10);
+    private readonly TimeSpan _timeout = timeout ?? TimeSpan.FromSeconds(10);
 
     // No overall timeout, because the event stream never ends.
     private readonly HttpClient _http = new() { Timeout = Timeout.InfiniteTimeSpan };
@@ -43,11 +43,11 @@ internal sealed class NodeClient(NodeUrl url, TimeSpan? patience = null) : IDisp
         request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue("text/event-stream"));
         using var response = await InTimeAsync(limit => SendAsync(request, limit), cancellation);
         using var silence = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        silence.CancelAfter(_patience);
+        silence.CancelAfter(_timeout);
         await using var body = await response.Content.ReadAsStreamAsync(silence.Token);
         await foreach (var item in SseParser.Create(body).EnumerateAsync(silence.Token))
         {
-            silence.CancelAfter(_patience);
+            silence.CancelAfter(_timeout);
             if (item.EventType == "state")
                 yield return item.Data;
         }
@@ -91,7 +91,7 @@ internal sealed class NodeClient(NodeUrl url, TimeSpan? patience = null) : IDisp
 
     // A node that hangs must not run the command after this client has given up. Its own clock decides that.
     private async Task<DateTimeOffset> DeadlineAsync(CancellationToken cancellation) =>
-        (Read(await ReadAsync(cancellation), ReadingJson.Default.NodeReading)?.Time ?? default) + (_patience / 2);
+        (Read(await ReadAsync(cancellation), ReadingJson.Default.NodeReading)?.Time ?? default) + (_timeout / 2);
 
     private T? Read<T>(string body, JsonTypeInfo<T> type)
     {
@@ -121,7 +121,7 @@ internal sealed class NodeClient(NodeUrl url, TimeSpan? patience = null) : IDisp
     private async Task<T> InTimeAsync<T>(Func<CancellationToken, Task<T>> ask, CancellationToken cancellation)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(_patience);
+        limit.CancelAfter(_timeout);
         try
         {
             return await ask(limit.Token);
@@ -134,7 +134,7 @@ internal sealed class NodeClient(NodeUrl url, TimeSpan? patience = null) : IDisp
         {
             throw new OperatorException(
                 string.Create(
-                    CultureInfo.InvariantCulture, $"{url} did not answer within {_patience.TotalSeconds:0.#} s."),
+                    CultureInfo.InvariantCulture, $"{url} did not answer within {_timeout.TotalSeconds:0.#} s."),
                 e);
         }
     }

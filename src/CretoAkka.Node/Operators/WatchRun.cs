@@ -10,8 +10,8 @@ namespace CretoAkka.Node.Operators;
 /// </summary>
 /// <param name="nodes">The addresses of the nodes.</param>
 /// <param name="view">Displays the updates. Called by one thread at a time.</param>
-/// <param name="patience">How long a node may be silent before it is reported as lost. Null means 10 s.</param>
-internal sealed class WatchRun(IReadOnlyList<NodeUrl> nodes, IWatchView view, TimeSpan? patience = null)
+/// <param name="timeout">How long a node may be silent before it is reported as lost. Null means 10 s.</param>
+internal sealed class WatchRun(IReadOnlyList<NodeUrl> nodes, IWatchView view, TimeSpan? timeout = null)
 {
     private static readonly TimeSpan AgainAfter = TimeSpan.FromSeconds(1);
 
@@ -58,7 +58,7 @@ internal sealed class WatchRun(IReadOnlyList<NodeUrl> nodes, IWatchView view, Ti
     // Returns the error that ended the stream. A running node never ends its stream.
     private async Task<OperatorException> ListenAsync(NodeUrl node, Action came, CancellationToken cancellation)
     {
-        using var client = new NodeClient(node, patience);
+        using var client = new NodeClient(node, timeout);
         try
         {
             await foreach (var json in client.StreamAsync(cancellation))

@@ -4,7 +4,7 @@ using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Diagnostics;
 using CretoAkka.Gates;
-using CretoAkka.Gates.Calls;
+using CretoAkka.Gates.CallRules;
 
 namespace CretoAkka.Calls;
 

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using Akka.Event;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
-using CretoAkka.Gates.Calls;
+using CretoAkka.Gates.CallRules;
 using CretoAkka.Metrics;
 using CretoAkka.Peers;
 

@@ -5,7 +5,7 @@ using Akka.Event;
 using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
-using CretoAkka.Gates.Calls;
+using CretoAkka.Gates.CallRules;
 
 namespace CretoAkka.Calls;
 

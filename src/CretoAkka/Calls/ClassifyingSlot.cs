@@ -1,6 +1,6 @@
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
-using CretoAkka.Gates.Calls;
+using CretoAkka.Gates.CallRules;
 
 namespace CretoAkka.Calls;
 

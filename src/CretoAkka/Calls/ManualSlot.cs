@@ -1,5 +1,5 @@
 using CretoAkka.Core.Circuits;
-using CretoAkka.Gates.Calls;
+using CretoAkka.Gates.CallRules;
 
 namespace CretoAkka.Calls;
 

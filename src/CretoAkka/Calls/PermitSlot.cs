@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
-using CretoAkka.Gates.Calls;
+using CretoAkka.Gates.CallRules;
 using CretoAkka.Metrics;
 
 namespace CretoAkka.Calls;
@@ -114,7 +114,7 @@ internal abstract class PermitSlot(SlotTable table)
     /// Whether the sweeper has marked the slot for removal. Using the slot again clears the mark. Written under the
     /// table's lock.
     /// </summary>
-    public bool IsRetired { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+    public volatile bool IsRetired;
 
     /// <summary>
     /// Whether the slot has not been used since the last call of <see cref="IsIdle"/>. Only the sweeper may read this

@@ -2,7 +2,7 @@ using CretoAkka.Configuration;
 
 namespace CretoAkka.Metrics;
 
-/// <summary>Decides which peers get series of their own, and reads the values for every exporter. Thread-safe.</summary>
+/// <summary>Decides which peers get series of their own, and reads the values for exporters. Thread-safe.</summary>
 /// <remarks>
 /// To limit cardinality, only the first <c>max-peers</c> peers get series of their own, and only the first
 /// <c>detailed-peers</c> of those get the detail metrics too. All other values are merged under the label
@@ -31,7 +31,8 @@ internal sealed class MeteredPeers(MetricsSettings settings, CircuitMetric<PeerF
         {
             Remove(peer);
             var hasBasics = _basic < settings.MaxPeers && peer.Value != Others;
-            var added = _peers[peer] = new(peer.Value, hasBasics, hasBasics && _detailed < settings.DetailedPeers, facts);
+            var added = _peers[peer] =
+                new(peer.Value, hasBasics, hasBasics && _detailed < settings.DetailedPeers, facts);
             Count(added, 1);
             if (!added.HasBasics)
                 _otherBasics ??= new(Others, hasBasics: true, hasDetails: false);
@@ -84,7 +85,8 @@ internal sealed class MeteredPeers(MetricsSettings settings, CircuitMetric<PeerF
             foreach (var line in lines)
             {
                 var metric = catalogue[line];
-                var value = values[line] = facts is null ? (merged[line] ?? 0) + departed[line] : metric.Read(facts) ?? 0;
+                var value = values[line] =
+                    facts is null ? (merged[line] ?? 0) + departed[line] : metric.Read(facts) ?? 0;
                 if (facts is not null && !peer.Has(metric))
                     merged[line] = merged[line] is { } others ? metric.Merge(others, value) : value;
             }

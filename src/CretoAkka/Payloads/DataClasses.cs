@@ -64,13 +64,13 @@ internal static class DataClasses
     private static bool HasFinalizer(Type type) => type != typeof(object)
         && (type.GetMethod("Finalize", Declared, []) is not null || HasFinalizer(type.BaseType!));
 
-    private static bool MayOnlyStore(Type type) => HasOnlyPlainSetters(type)
+    private static bool MayOnlyStore(Type type) => HasOnlySimpleSetters(type)
         && type.GetConstructors(Declared).Any(constructor => FieldStores.Of(constructor) is not null);
 
-    private static bool HasOnlyPlainSetters(Type type) => type == typeof(object)
+    private static bool HasOnlySimpleSetters(Type type) => type == typeof(object)
         || (type.GetProperties(Declared).All(
                 property => property.SetMethod is not { IsAbstract: false } set || FieldStores.Of(set) is not null)
-            && HasOnlyPlainSetters(type.BaseType!));
+            && HasOnlySimpleSetters(type.BaseType!));
 
     private static bool HasShapeOfData(Type type) => !type.IsAssignableTo(typeof(IDisposable))
         && !type.IsAssignableTo(typeof(IAsyncDisposable))

@@ -53,7 +53,7 @@ internal record Outgoing(int Serializer, string Manifest, ReadOnlyMemory<byte> D
     public static Outgoing Unserialized(object payload, int size) => new(0, "", default, payload) { Bytes = size };
 
     /// <summary>Returns this message in the form that every wire version reads.</summary>
-    public Outgoing AsPlainJson()
+    public Outgoing WithBase64()
     {
         if (!HasRawBytes)
             return this;

@@ -80,7 +80,8 @@ internal sealed class RefusalAdvice(MessageFormats formats, bool trustsPeers)
     {
         var missing = obstacles.Unregistered;
         var names = missing.Select(type => $"\"{type.Assembly.GetName().Name}\"").Distinct(StringComparer.Ordinal);
-        return !missing.Exists(MemberTypes.IsOfFramework) && missing.TrueForAll(formats.Json.Table.WouldAdmitWithAssembly)
+        return !missing.Exists(MemberTypes.IsOfFramework)
+            && missing.TrueForAll(formats.Json.Table.WouldAdmitWithAssembly)
             ? $"add {string.Join(" and ", names)} to the list creto.session.messages, or "
             : "";
     }

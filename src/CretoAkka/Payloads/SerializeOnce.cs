@@ -9,7 +9,7 @@ internal sealed class SerializeOnce(PayloadCodec codec, object payload)
     private readonly Lock _lock = new();
     private Written? _forSessions;
     private Written? _plain;
-    private Outgoing? _asPlainJson;
+    private Outgoing? _withBase64;
 
     /// <summary>The message.</summary>
     public object Payload => payload;
@@ -42,11 +42,11 @@ internal sealed class SerializeOnce(PayloadCodec codec, object payload)
         return written is not null;
     }
 
-    /// <summary>Returns the form for sessions as <see cref="Outgoing.AsPlainJson"/> does, but only once.</summary>
-    public Outgoing? AsPlainJson()
+    /// <summary>Returns the form for sessions as <see cref="Outgoing.WithBase64"/> does, but only once.</summary>
+    public Outgoing? WithBase64()
     {
         lock (_lock)
-            return _asPlainJson ??= _forSessions?.Message?.AsPlainJson();
+            return _withBase64 ??= _forSessions?.Message?.WithBase64();
     }
 
     private ref Written? Cached(bool isPlain) => ref isPlain ? ref _plain : ref _forSessions;

@@ -121,7 +121,7 @@ public sealed class AnswerTimesTests
     {
         Answer(100);
 
-        Assert.Equal(Ms(125), _times.Forecast(_now).Patience);
+        Assert.Equal(Ms(125), _times.Forecast(_now).LateAfter);
     }
 
     [Fact]
@@ -131,7 +131,7 @@ public sealed class AnswerTimesTests
         for (var i = 0; i < 2000; i++)
         {
             var took = random.Next(20, 60);
-            late += Ms(took) > _times.Forecast(_now).Patience ? 1 : 0;
+            late += Ms(took) > _times.Forecast(_now).LateAfter ? 1 : 0;
             Answer(took);
         }
 

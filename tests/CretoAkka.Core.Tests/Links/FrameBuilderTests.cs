@@ -279,7 +279,7 @@ public sealed class FrameBuilderTests : LinkWorld
         Answer();
 
         Assert.Equal(32, Assert.Single(Frames).Messages.Length);
-        Assert.Equal(32, Link.Trickled);
+        Assert.Equal(32, Link.SentWhileOpen);
     }
 
     [Fact]
@@ -292,7 +292,7 @@ public sealed class FrameBuilderTests : LinkWorld
         Assert.Equal(
             [("urgent", 0), ("a", 2), ("b", 3L)],
             Frames.Select(frame => (Assert.Single(frame.Messages).Item, frame.Marker)));
-        Assert.Equal(3, Link.Trickled);
+        Assert.Equal(3, Link.SentWhileOpen);
     }
 
     [Fact]

@@ -181,7 +181,7 @@ public sealed class FullMailboxTests : LinkWorld
         while (Circuit.State != CircuitState.HalfOpen)
             Exchange(T / 10);
         Trace();
-        Link.Welcome(Hellos[^2].Ping, Process, fits: true, Now); // Peer activity caused a ping after the probe.
+        Link.OnWelcome(Hellos[^2].Ping, Process, fits: true, Now); // Peer activity caused a ping after the probe.
 
         Assert.Contains("heard after", Trace(), StringComparison.Ordinal);
     }
@@ -191,7 +191,7 @@ public sealed class FullMailboxTests : LinkWorld
     {
         while (Circuit.State != CircuitState.Open)
             Exchange(T / 10);
-        Link.Hear(Now); // Uses up the early ping for a sign of life.
+        Link.OnPeerActivity(Now); // Uses up the early ping for a sign of life.
         Advance();
         var pings = Hellos.Count;
         Acknowledge();

@@ -33,7 +33,7 @@ public sealed class HasRoomTests : LinkWorld
         Send("a", of: MessageClass.Critical);
         Lose();
         Pass(T / 5);
-        Link.Take(PeersAck(), isProven: false, Now);
+        Link.OnAck(PeersAck(), isProven: false, Now);
 
         Assert.False(Link.HasRoomForAll);
     }

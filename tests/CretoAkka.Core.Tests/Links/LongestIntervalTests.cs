@@ -17,7 +17,7 @@ public sealed class LongestIntervalTests()
         Trip();
         var pings = Hellos.Count;
 
-        Link.Hear(Now);
+        Link.OnPeerActivity(Now);
         Link.Hint(mayBeBack: true, Now);
         Pass(5 * T);
 
@@ -32,7 +32,7 @@ public sealed class LongestIntervalTests()
         Trip();
         var pings = Hellos.Count;
 
-        Link.Hear(Now);
+        Link.OnPeerActivity(Now);
         Pass(5 * T);
 
         Assert.Equal(pings + 1, Hellos.Count);

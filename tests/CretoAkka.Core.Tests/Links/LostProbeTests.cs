@@ -35,13 +35,13 @@ public sealed class LostProbeTests : LinkWorld
     public void Talk_brings_one_ping_forward_to_the_turn_of_this_member_and_frees_no_permit()
     {
         Turn = T / 10;
-        Link.Hear(Now);
+        Link.OnPeerActivity(Now);
         Pass(T / 20);
         Assert.Empty(Hellos);
         Pass(T / 20);
         Assert.Single(Hellos);
 
-        Link.Hear(Now);
+        Link.OnPeerActivity(Now);
         Pass(T / 2);
 
         Assert.Equal((1, 3), (Hellos.Count, Circuit.ProbesInFlight));
@@ -54,7 +54,7 @@ public sealed class LostProbeTests : LinkWorld
         Answer();
         Pass(9 * T);
 
-        Assert.True(Link.Welcome(Hellos[0].Ping, Process, fits: true, Now));
+        Assert.True(Link.OnWelcome(Hellos[0].Ping, Process, fits: true, Now));
         Pass(T);
 
         Assert.Equal((3, TransitionCause.ProbeFailed), (Ignored, Circuit.Cause));

@@ -162,7 +162,7 @@ public sealed class MessagePickerTests : LinkWorld
             Send(reply, 20 * Kilobyte, ToActor with { Class = MessageClass.Bulk });
 
         Assert.Equal(Many(6), SentAs(MessageClass.Critical));
-        Assert.Equal(6, Link.Trickled);
+        Assert.Equal(6, Link.SentWhileOpen);
     }
 
     [Fact]
@@ -255,7 +255,7 @@ public sealed class MessagePickerTests : LinkWorld
         foreach (var of in Enum.GetValues<MessageClass>())
             Send($"{of}", of: of);
         Enqueue("to ask", 10, ToAsk);
-        Link.Take(PeersAck(), isProven: false, Now);
+        Link.OnAck(PeersAck(), isProven: false, Now);
 
         Assert.Equal((3, 1), (Ledger.InFlight, Ledger.Queued));
     }

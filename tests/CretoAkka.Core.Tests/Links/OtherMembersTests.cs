@@ -11,7 +11,7 @@ public sealed class OtherMembersTests : LinkWorld
     public void An_idle_peer_that_other_members_report_as_failing_gets_a_marker_at_once()
     {
         BeIdle();
-        Link.HearOfFailure(Now);
+        Link.OnReportedFailure(Now);
         Advance();
         AssertTrace("0.3 frame [] from 2 with marker 2");
     }
@@ -22,7 +22,7 @@ public sealed class OtherMembersTests : LinkWorld
         BeIdle();
         for (var i = 0; i < 300; i++)
         {
-            Link.HearOfFailure(Now);
+            Link.OnReportedFailure(Now);
             Advance();
             Acknowledge();
             Pass(T / 100);
@@ -34,11 +34,11 @@ public sealed class OtherMembersTests : LinkWorld
     public void Failure_reports_cause_no_marker_while_another_marker_is_in_flight()
     {
         BeIdle();
-        Link.HearOfFailure(Now);
+        Link.OnReportedFailure(Now);
         Advance();
         Trace();
         StandStill(T * 0.1);
-        Link.HearOfFailure(Now);
+        Link.OnReportedFailure(Now);
         Advance();
         AssertTrace("");
     }
@@ -49,7 +49,7 @@ public sealed class OtherMembersTests : LinkWorld
         Advance();
         var due = Link.NextDue(Now);
 
-        Link.HearOfReturn(Now);
+        Link.OnReportedReturn(Now);
 
         Assert.Equal(due, Link.NextDue(Now));
     }
@@ -60,8 +60,8 @@ public sealed class OtherMembersTests : LinkWorld
         BeIdle();
         for (var i = 0; i < 1000; i++)
         {
-            Link.HearOfFailure(Now);
-            Link.HearOfReturn(Now);
+            Link.OnReportedFailure(Now);
+            Link.OnReportedReturn(Now);
             Advance();
             Acknowledge();
             Pass(T / 20);
@@ -74,7 +74,7 @@ public sealed class OtherMembersTests : LinkWorld
     public void An_open_circuit_is_not_changed_by_reports_that_the_peer_fails()
     {
         BeOpen();
-        Link.HearOfFailure(Now);
+        Link.OnReportedFailure(Now);
         Advance();
         AssertTrace("");
     }
@@ -86,11 +86,11 @@ public sealed class OtherMembersTests : LinkWorld
         BeOpen();
         for (var i = 0; i < 3; i++)
         {
-            Link.HearOfReturn(Now);
+            Link.OnReportedReturn(Now);
             Advance();
         }
         Assert.Equal(0.2, UntilNextPing(), 0.02);
-        Link.HearOfReturn(Now);
+        Link.OnReportedReturn(Now);
         Assert.Equal(1, UntilNextPing(), 0.02);
     }
 
@@ -104,7 +104,7 @@ public sealed class OtherMembersTests : LinkWorld
         var pings = Hellos.Count;
         for (var i = 0; i < 500; i++)
         {
-            Link.HearOfReturn(Now);
+            Link.OnReportedReturn(Now);
             Advance();
             Pass(T / 100);
         }
@@ -116,8 +116,8 @@ public sealed class OtherMembersTests : LinkWorld
     {
         Turn = T * 20;
         BeOpen();
-        Link.HearOfReturn(Now);
-        Link.Hear(Now);
+        Link.OnReportedReturn(Now);
+        Link.OnPeerActivity(Now);
         var pings = Hellos.Count;
         Pass(T);
         Assert.Equal(pings + 1, Hellos.Count);

@@ -83,7 +83,7 @@ public sealed class PenaltyTests : LinkWorld
         while (Circuit.State == CircuitState.Closed)
             Command(CircuitInput.ReportFailure());
         var (trippedAt, pings) = (Now, Hellos.Count);
-        Link.Hear(Now);
+        Link.OnPeerActivity(Now);
         Advance();
         var penalty = Hellos.Count > pings ? TimeSpan.Zero : Link.NextDue(Now)!.Value - trippedAt;
         StandStill(T * open);

@@ -41,7 +41,7 @@ public sealed class PingTests : LinkWorld
     {
         Link.ForgetPings(Now);
 
-        Assert.Equal((1, false), (Ignored, Link.Welcome(1, Process, fits: true, Now)));
+        Assert.Equal((1, false), (Ignored, Link.OnWelcome(1, Process, fits: true, Now)));
     }
 
     [Theory]

@@ -57,7 +57,7 @@ public sealed class RateLimitTests : LinkWorld
         for (var i = 0; i < 4; i++)
         {
             if (isHeard)
-                Link.Hear(Now);
+                Link.OnPeerActivity(Now);
             Send($"small {i}");
             Pass(T);
         }

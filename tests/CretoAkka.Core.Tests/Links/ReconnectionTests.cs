@@ -131,7 +131,7 @@ public sealed class ReconnectionTests : LinkWorld
         Pass(T);
         Link.Abandon(Now);
         Advance();
-        Assert.True(Link.Welcome(Hellos[^1].Ping, Process, fits: true, Now));
+        Assert.True(Link.OnWelcome(Hellos[^1].Ping, Process, fits: true, Now));
         Link.Abandon(Now);
 
         Assert.Equal(1, Ignored);
@@ -146,7 +146,7 @@ public sealed class ReconnectionTests : LinkWorld
         Assert.Equal(CircuitState.HalfOpen, Circuit.State);
         var probes = Circuit.ProbesInFlight;
         Assert.NotEqual(0, probes);
-        Link.Welcome(Hellos[^1].Ping, Process, fits: false, Now);
+        Link.OnWelcome(Hellos[^1].Ping, Process, fits: false, Now);
 
         Assert.Equal((probes, 0), (Ignored, Circuit.ProbesInFlight));
     }

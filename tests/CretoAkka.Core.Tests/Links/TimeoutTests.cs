@@ -65,7 +65,7 @@ public sealed class TimeoutTests : LinkWorld
 
         Fail();
         var pings = Hellos.Count;
-        Link.Hear(Now);
+        Link.OnPeerActivity(Now);
         Advance();
         Assert.Equal(pings + 1, Hellos.Count);
     }

@@ -5,8 +5,8 @@ using CretoAkka.Core.Queues;
 namespace CretoAkka.Core.Tests.Queues;
 
 /// <summary>
-/// The cost of the queue. It is so long here that an operation which scans it makes a test run for many minutes, instead
-/// of a fraction of a second.
+/// The cost of the queue. It is so long here that an operation which scans it makes a test run for many minutes,
+/// instead of a fraction of a second.
 /// </summary>
 [Trait("Rule", "queues")]
 public class OutboundCostTests

@@ -4,7 +4,7 @@ using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Latency;
 using CretoAkka.Gates;
-using CretoAkka.Gates.Calls;
+using CretoAkka.Gates.CallRules;
 using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Calls;

@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using CretoAkka.Calls;
 using CretoAkka.Gates;
-using CretoAkka.Gates.Calls;
+using CretoAkka.Gates.CallRules;
 using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Calls;

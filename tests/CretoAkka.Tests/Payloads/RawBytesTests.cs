@@ -22,7 +22,7 @@ public sealed class RawBytesTests : CodecTest
             batch =>
             {
                 var written = Written(batch);
-                var plain = written.AsPlainJson();
+                var plain = written.WithBase64();
 
                 var expected = JsonSerializer.Serialize(batch);
                 Assert.Equal(expected, Encoding.UTF8.GetString(plain.Data.Span));

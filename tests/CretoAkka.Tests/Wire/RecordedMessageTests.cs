@@ -5,7 +5,7 @@ namespace CretoAkka.Tests.Wire;
 /// <summary>
 /// Messages of wire version 5, which 2.0.0 speaks, one for each combination of fields that occurred between nodes.
 /// </summary>
-/// <remarks>A line of the file has a manifest, the bytes, and the <see cref="WireText"/> that its receiver read.</remarks>
+/// <remarks>Each line has a manifest, the bytes, and the <see cref="WireText"/> that its receiver read.</remarks>
 [Trait("Rule", "failure-detection")]
 public sealed class RecordedMessageTests
 {

@@ -9,14 +9,14 @@ namespace CretoAkka.Circuits;
 /// <param name="Node">The services that the channels of the circuits share.</param>
 /// <param name="Supervisor">The parent of the circuits' actors.</param>
 /// <param name="Latency">The actor that computes timeouts.</param>
-/// <param name="Fallback">The actor that finds another peer for a message.</param>
+/// <param name="Router">The actor that finds another peer for a message.</param>
 /// <param name="Sensor">The actor that receives the events of Akka.Remote about the peers' nodes.</param>
 /// <param name="Primary">The actor that watches the protocol's primary.</param>
 internal sealed record CircuitContext(
     NodeContext Node,
     IActorRef Supervisor,
     IActorRef Latency,
-    IActorRef Fallback,
+    IActorRef Router,
     IActorRef Sensor,
     IActorRef Primary);
 

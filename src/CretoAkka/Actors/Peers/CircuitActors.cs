@@ -71,7 +71,7 @@ internal sealed class CircuitActors(PeerTable peers, Lock changing)
         {
             foreach (var gate in peers.Gates)
                 gate.Peer.Actor.Tell(mark);
-            Context.Fallback.Tell(mark);
+            Context.Router.Tell(mark);
         }
     }
 

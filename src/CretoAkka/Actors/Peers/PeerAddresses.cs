@@ -103,7 +103,8 @@ internal sealed class PeerAddresses(PeerTable peers, Lock changing, PeerLog log)
     public bool TryTakeOver(Peer peer, long incarnation)
     {
         lock (changing)
-            return peer.Address is null || peers.Find(peer.Id)?.Peer != peer || Successions.TryTakeOver(peer, incarnation);
+            return peer.Address is null || peers.Find(peer.Id)?.Peer != peer
+                || Successions.TryTakeOver(peer, incarnation);
     }
 
     /// <summary>Records the address of a peer that was added or has moved. The caller holds the lock.</summary>

@@ -18,7 +18,7 @@ internal sealed class PeerLimits(PeerTable peers, SharedBudget budget, NodeClock
     /// Returns whether there is room for the messages of a known peer. The name of a service needs the same place as an
     /// unknown name, because a call is no permission to send messages.
     /// </summary>
-    public bool HasRoomToHear(CircuitGate gate, out CircuitGate? evicted) =>
+    public bool HasRoomForInbound(CircuitGate gate, out CircuitGate? evicted) =>
         FirstUse.TryVacate(Room(gate.IsService).ForUnknown, mayBeIdle: false, clock.Now, out evicted);
 
     /// <summary>Returns whether there is room for a new peer, and which peer must leave for it.</summary>

@@ -251,7 +251,7 @@ internal sealed class PeerSupervisor : ReceiveActor, IWithTimers
         _isStopping = true;
         _late.Listen((ExtendedActorSystem)Context.System);
         var circuits = _peers.Gates.Select(gate => gate.Peer.Actor);
-        var flush = ShutdownFlush.Props(circuits, _peers.Actors.Context.Fallback, _node, begin, Sender);
+        var flush = ShutdownFlush.Props(circuits, _peers.Actors.Context.Router, _node, begin, Sender);
         Context.ActorOf(flush.WithDispatcher(Context.Props.Dispatcher).AsLocal());
     }
 

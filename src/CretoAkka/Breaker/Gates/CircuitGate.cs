@@ -4,7 +4,7 @@ using CretoAkka.Calls;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Quorums;
-using CretoAkka.Gates.Calls;
+using CretoAkka.Gates.CallRules;
 using CretoAkka.Metrics;
 using CretoAkka.Quorums;
 
@@ -37,7 +37,6 @@ internal sealed class CircuitGate : ICircuitView
     private long _flushed;
     private bool _isSuspectedOfFailing; // False if only evidence or a restored record has caused the suspicion.
     private volatile Published _published;
-    private volatile IPeerLookup? _removedFrom;
 
     /// <summary>Creates the gate of one peer, with a closed circuit.</summary>
     /// <param name="peer">The name of the peer.</param>
@@ -253,9 +252,7 @@ internal sealed class CircuitGate : ICircuitView
     // generation, so a reader that sees an older Circuit value of this generation still gets both right.
     private sealed class Published(Circuit circuit)
     {
-        private volatile Circuit _circuit = circuit;
-
-        public Circuit Circuit { get => _circuit; set => _circuit = value; }
+        public volatile Circuit Circuit = circuit;
 
         public GenerationCounter Counter { get; } = new(circuit.Generation);
     }
@@ -726,7 +723,7 @@ internal sealed class CircuitGate : ICircuitView
     // Peers that are removed and added again.
 
     /// <summary>Finds the gate that replaces this one. Null unless the peer was removed from a node.</summary>
-    public IPeerLookup? RemovedFrom { get => _removedFrom; set => _removedFrom = value; }
+    public IPeerLookup? RemovedFrom { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>Whether the peer was removed.</summary>
     public bool IsRetired => _lease.IsRetired;

@@ -8,17 +8,17 @@ namespace CretoAkka.Gates;
 internal sealed class ClusterStatus(bool isExpected)
 {
     /// <summary>Whether this node takes its peers or members from a cluster of which it is not a member.</summary>
-    public bool IsOutside { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = isExpected;
+    public volatile bool IsOutside = isExpected;
 
     /// <summary>Whether this node has taken over its name, but cannot come up until a process is downed.</summary>
-    public bool IsWeaklyUp { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+    public volatile bool IsWeaklyUp;
 
     /// <summary>Whether a sensor adds the nodes of the cluster as peers.</summary>
     public bool AddsPeers => Sensor is not null;
 
     /// <summary>The sensor that adds the nodes of the cluster as peers, or null if there is none.</summary>
-    public IActorRef? Sensor { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+    public volatile IActorRef? Sensor;
 
     /// <summary>What this node says of itself. Null if it has no sensor, or has begun to leave the cluster.</summary>
-    public ClusterIdentity? Self { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+    public volatile ClusterIdentity? Self;
 }

@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Latency;
 using CretoAkka.Diagnostics;
-using CretoAkka.Gates.Calls;
+using CretoAkka.Gates.CallRules;
 using CretoAkka.Latency;
 using CretoAkka.Metrics;
 
@@ -17,7 +17,7 @@ namespace CretoAkka.Gates;
 /// than the buffer holds, <see cref="Chooses"/> selects about as many calls as fit, spread evenly over the tick. A call
 /// is selected before it starts, so the samples are not biased toward fast or slow calls.
 /// </remarks>
-internal sealed class LatencyRecorder
+internal sealed class LatencyRecorder(PeerSettings settings, string kind = "")
 {
     /// <summary>The <see cref="Kind"/> of a session's recorder. It is unprintable, unlike any kind of call.</summary>
     public const string SessionKind = "\0session";
@@ -28,13 +28,14 @@ internal sealed class LatencyRecorder
 
     private static readonly LatencyStats Nothing = new(0, default, default, default, default);
 
-    private readonly SampleRing _ring;
+    // A fixed timeout uses no samples, but the settings may change to an adaptive one later.
+    private readonly SampleRing _ring = new((settings.AdaptiveTimeout ?? AdaptiveTimeoutPolicy.Default).MaxSamples);
 
     // The sampling rate as a fraction of 2^32, and the number of calls sampled since the last Drain.
     private uint _sampleRate = uint.MaxValue;
     private int _sampled;
 
-    private long _timeout;
+    private long _timeout = (settings.AdaptiveTimeout?.BaseTimeout ?? settings.RequestTimeout).Ticks;
     private long _sessionTimeout;
     private long _average;
     private long _lastAnswer = Never;
@@ -42,20 +43,11 @@ internal sealed class LatencyRecorder
     private volatile LatencyStats _stats = Nothing;
     private LatencyRecorder? _session;
 
-    /// <summary>Creates a recorder without samples. Its timeout starts at the base timeout.</summary>
-    public LatencyRecorder(PeerSettings settings, string kind = "")
-    {
-        Kind = kind;
-        // A fixed timeout uses no samples, but the settings may change to an adaptive one later.
-        _ring = new SampleRing((settings.AdaptiveTimeout ?? AdaptiveTimeoutPolicy.Default).MaxSamples);
-        _timeout = (settings.AdaptiveTimeout?.BaseTimeout ?? settings.RequestTimeout).Ticks;
-    }
-
     /// <summary>
     /// The kind of call that this recorder measures. Empty for the default recorder, which measures pings, reported
     /// outcomes and calls without a kind.
     /// </summary>
-    public string Kind { get; }
+    public string Kind { get; } = kind;
 
     /// <summary>The current timeout, adapted to the latencies.</summary>
     public TimeSpan Timeout

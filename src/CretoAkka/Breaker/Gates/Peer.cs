@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using CretoAkka.Configuration;
 using CretoAkka.Core;
-using CretoAkka.Gates.Calls;
+using CretoAkka.Gates.CallRules;
 using CretoAkka.Wire;
 
 namespace CretoAkka.Gates;
@@ -19,14 +19,9 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     // A flood is seen again at each reading of the mailbox, and at each frame.
     private static readonly TimeSpan FloodShownFor = TimeSpan.FromSeconds(5);
 
-    private volatile PeerSettings _settings = settings;
-    private volatile string? _address = settings.Address;
     private volatile IActorRef _actor = ActorRefs.Nobody;
     private volatile PeerOrigin? _origin;
     private volatile Peer? _successor;
-    private volatile ChannelStatus _channel = ChannelStatus.Idle;
-    private volatile SessionStatus _session = SessionStatus.None;
-    private volatile RemoteQuarantine _quarantine;
     private volatile ParsedTarget? _target;
     private PeerRole _role = PeerRole.Added;
     private IActorRef? _reference;
@@ -47,18 +42,18 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     public bool IsSelf { get; private set; }
 
     /// <summary>The settings of the peer. Only its gate changes them.</summary>
-    public PeerSettings Settings { get => _settings; set => _settings = value; }
+    public volatile PeerSettings Settings = settings;
 
     /// <summary>
     /// The peer's address. Null if the peer is used only for calls, or has an <see cref="OwnTransport"/>.
     /// </summary>
-    public string? Address { get => _address; set => _address = value; }
+    public volatile string? Address = settings.Address;
 
     /// <summary>
     /// The transport that the application supplied for this peer: an actor of this node, or the application's own
     /// connections. Null if messages go to <see cref="Address"/>.
     /// </summary>
-    public IPeerTransport? OwnTransport { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+    public volatile IPeerTransport? OwnTransport;
 
     /// <summary>The path of the target actor on the peer's node. Null if the peer is used only for calls.</summary>
     public string? Target => OwnTransport?.Target ?? (Address is { } address ? Parse(address).Path : null);
@@ -90,13 +85,13 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     public HealthCheck? HealthCheck { get => IsPinged ? null : _healthCheck; set => _healthCheck = value; }
 
     /// <summary>The status of the peer's queue. Only its channel sets it.</summary>
-    public ChannelStatus Channel { get => _channel; set => _channel = value; }
+    public volatile ChannelStatus Channel = ChannelStatus.Idle;
 
     /// <summary>The status of the sessions with the peer. Only they set it, on the circuit's actor.</summary>
-    public SessionStatus Session { get => _session; set => _session = value; }
+    public volatile SessionStatus Session = SessionStatus.None;
 
     /// <summary>Whether Akka.Remote has quarantined the connection. Only the remote sensor sets it.</summary>
-    public RemoteQuarantine Quarantine { get => _quarantine; set => _quarantine = value; }
+    public volatile RemoteQuarantine Quarantine;
 
     /// <summary>The node that last opened a session under the peer's name. Null if none has.</summary>
     public PeerOrigin? Origin => _origin;

@@ -56,15 +56,15 @@ internal sealed record AppendExpression(
 
     /// <summary>Merges the next append into this expression. Returns null if the two cannot be merged.</summary>
     public AppendExpression? With(AppendExpression next) =>
-        next.Items.TrueForAll(IsPlain) ? next with { Before = Before, Items = Items.AddRange(next.Items) } : null;
+        next.Items.TrueForAll(IsLiteral) ? next with { Before = Before, Items = Items.AddRange(next.Items) } : null;
 
     // Whether a value contains no substitution. Only such items can be merged into the previous append: a substitution
     // may refer to the list itself, and must then see the items that the previous append added.
-    private static bool IsPlain(HoconExpression value) => value switch
+    private static bool IsLiteral(HoconExpression value) => value switch
     {
         TextExpression or NullExpression => true,
-        ArrayExpression list => list.Items.All(IsPlain),
-        ObjectExpression section => section.Fields.Values.All(assigned => assigned.TrueForAll(IsPlain)),
+        ArrayExpression list => list.Items.All(IsLiteral),
+        ObjectExpression section => section.Fields.Values.All(assigned => assigned.TrueForAll(IsLiteral)),
         _ => false,
     };
 }

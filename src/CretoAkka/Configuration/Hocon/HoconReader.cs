@@ -137,7 +137,7 @@ internal sealed class HoconReader(
         var segment = new StringBuilder();
         while (true)
         {
-            segment.Append(_cursor.Current == '"' ? ReadQuoted() : ReadPlainSegment());
+            segment.Append(_cursor.Current == '"' ? ReadQuoted() : ReadUnquotedSegment());
             var blanks = _cursor.ConsumeBlanks();
             if (_cursor.AtComment || !(_cursor.Current == '"' || IsKeyCharacter(_cursor.Current)))
                 return (_cursor.Current == '.' ? segment.Append(blanks) : segment).ToString();
@@ -145,7 +145,7 @@ internal sealed class HoconReader(
         }
     }
 
-    private string ReadPlainSegment()
+    private string ReadUnquotedSegment()
     {
         var segment = _cursor.ConsumeWhile(IsKeyCharacter);
         return segment.Length > 0 ? segment : throw _cursor.Expected("a key, in double quotes where it is not plain");

@@ -10,11 +10,11 @@ internal static class HoconText
 
     /// <summary>Formats a segment of a key, with quotes where HOCON needs them.</summary>
     public static string Segment(string segment) =>
-        segment.Length > 0 && segment.All(IsPlain) ? segment : Printable.Quote(segment);
+        segment.Length > 0 && segment.All(NeedsNoQuotes) ? segment : Printable.Quote(segment);
 
     /// <summary>Formats a value, with quotes where HOCON needs them.</summary>
     public static string Value(string value) =>
-        value.Length > 0 && value.All(c => IsPlain(c) || c is '.' or '%') ? value : Printable.Quote(value);
+        value.Length > 0 && value.All(c => NeedsNoQuotes(c) || c is '.' or '%') ? value : Printable.Quote(value);
 
-    private static bool IsPlain(char c) => char.IsAsciiLetterOrDigit(c) || c is '-' or '_';
+    private static bool NeedsNoQuotes(char c) => char.IsAsciiLetterOrDigit(c) || c is '-' or '_';
 }

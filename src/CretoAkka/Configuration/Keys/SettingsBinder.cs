@@ -31,7 +31,8 @@ internal sealed class SettingsBinder
             var inner = section.Key.Length == 0 ? prefix : $"{prefix}{section.Key}.";
             var isOptional = new NullabilityInfoContext().Create(property).ReadState == NullabilityState.Nullable;
             _members.Add((
-                property, isOptional ? new(inner + "enabled", Choice.Switch) : null, new(property.PropertyType, inner)));
+                property, isOptional ? new(inner + "enabled", Choice.Switch) : null,
+                new(property.PropertyType, inner)));
         }
     }
 

@@ -26,8 +26,8 @@ internal static class SettingsInCode
     public static ObjectNode SectionOf(PeerSettings settings) =>
         Section(CretoKeys.OfPeer, CretoKeys.PeerBinder.Values(settings));
 
-    private static ObjectNode Section(SettingKeyTable table, IEnumerable<(string Id, object? Value)> values) => table.All
-        .Join(values, key => key.Id, value => value.Id, (key, value) => ObjectNode.At(key.Path, new CodeNode(value.Value)))
+    private static ObjectNode Section(SettingKeyTable table, IEnumerable<(string Id, object? Value)> given) => table.All
+        .Join(given, key => key.Id, one => one.Id, (key, one) => ObjectNode.At(key.Path, new CodeNode(one.Value)))
         .Aggregate(Empty, (section, value) => section.With(value));
 
     private static ObjectNode Names<T>(ImmutableDictionary<PeerId, T> named, Func<T, ConfigurationNode> node) =>

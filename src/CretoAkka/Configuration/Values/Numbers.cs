@@ -30,10 +30,10 @@ internal sealed class Number(double min, double max, bool aboveMin = false, bool
 
     protected override bool TryParse(string text, out double value, out string? meant)
     {
-        const NumberStyles Plain =
+        const NumberStyles Styles =
             NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent;
         meant = text.Count(c => c == ',') == 1 ? Suggest(text.Replace(',', '.')) : null;
-        return double.TryParse(text, Plain, CultureInfo.InvariantCulture, out value);
+        return double.TryParse(text, Styles, CultureInfo.InvariantCulture, out value);
     }
 
     // Every comparison with NaN is false, so this form refuses NaN.
@@ -57,9 +57,9 @@ internal static class Quantity
         while (digits < trimmed.Length && (char.IsAsciiDigit(trimmed[digits]) || trimmed[digits] is '.' or '-' or '+'))
             digits++;
         unit = trimmed[digits..].Trim();
-        const NumberStyles Plain = NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint;
+        const NumberStyles Styles = NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint;
         number = 0;
         return trimmed.Length <= MaxLength
-            && decimal.TryParse(trimmed.AsSpan(0, digits), Plain, CultureInfo.InvariantCulture, out number);
+            && decimal.TryParse(trimmed.AsSpan(0, digits), Styles, CultureInfo.InvariantCulture, out number);
     }
 }

@@ -28,7 +28,7 @@ internal sealed class WaitingSenders(
 
     private readonly Queue<Waiter>[] _classes = [[], [], []];
     private readonly Queue<Waiter> _unmeasured = [];
-    private readonly StuckTargetPatience _patience = new();
+    private readonly StuckTargetWait _stuckWait = new();
     private int _purgeAt = MinPurge;
 
     public bool IsEmpty => Count == 0;
@@ -44,7 +44,7 @@ internal sealed class WaitingSenders(
         var isRefused = bytes is null || message.Traits!.Expiry <= TimeSpan.Zero;
         var waiter = new Waiter(message, bytes ?? 0, now, AgedOut(message.Traits!));
         (isRefused ? _unmeasured : _classes[message.Traits!.Class.Index]).Enqueue(waiter);
-        _patience.OnCall(now);
+        _stuckWait.OnCall(now);
         if (Count >= _purgeAt)
             Purge();
     }
@@ -86,21 +86,21 @@ internal sealed class WaitingSenders(
     public void RefuseForStuckTarget(string reason, TimeSpan now)
     {
         var isClosed = view.Circuit.AdmitsFreely;
-        if (!_patience.TryBeginScan(isClosed, now))
+        if (!_stuckWait.TryBeginScan(isClosed, now))
             return;
-        var mayGoElsewhere = isClosed ? _patience.ExpectsTrip(now) : node.StandIns.HasStandIn(view.Peer.Id);
+        var mayGoElsewhere = isClosed ? _stuckWait.ExpectsTrip(now) : node.StandIns.HasStandIn(view.Peer.Id);
         var stuck = _classes.SelectMany(static waiters => waiters).Where(
             waiter => !waiter.Message.Request!.IsOver && !(mayGoElsewhere && waiter.Message.Traits!.Substitutable));
-        if (!stuck.Any(waiter => _patience.IsOver(waiter.Since, now)))
+        if (!stuck.Any(waiter => _stuckWait.IsOver(waiter.Since, now)))
             return;
-        _patience.OnRefused(now);
+        _stuckWait.OnRefused(now);
         foreach (var waiter in stuck)
             waiter.Message.Request!.Refuse(reason);
         Purge();
     }
 
-    /// <inheritdoc cref="StuckTargetPatience.OnTargetWorks"/>
-    public void OnTargetWorks() => _patience.OnTargetWorks();
+    /// <inheritdoc cref="StuckTargetWait.OnTargetWorks"/>
+    public void OnTargetWorks() => _stuckWait.OnTargetWorks();
 
     public void RefuseAll(string reason)
     {

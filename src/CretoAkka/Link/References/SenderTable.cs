@@ -24,7 +24,12 @@ namespace CretoAkka.References;
 /// arrives. When there are too many unwatched senders, the least recently used sender is removed.
 /// </para>
 /// </remarks>
-internal sealed class SenderTable : IReplyTargets
+/// <param name="peer">
+/// The peer that the senders send to. Its circuit's actor gets a <see cref="SenderEnded"/> when a watched actor stops.
+/// </param>
+/// <param name="nextToken">Returns a number that no peer can guess.</param>
+/// <param name="clock">Times the answers to Asks.</param>
+internal sealed class SenderTable(Peer peer, Func<ulong> nextToken, NodeClock clock) : IReplyTargets
 {
     /// <summary>
     /// The maximum number of unwatched senders. They live on other nodes, so without a limit those nodes could make the
@@ -39,23 +44,9 @@ internal sealed class SenderTable : IReplyTargets
     private readonly Dictionary<IActorRef, Entry> _byActor = [];
     private readonly Dictionary<ulong, Entry> _byToken = [];
     private readonly LinkedList<Entry> _unwatched = [];
-    private readonly LocalWatcher _watcher;
-    private readonly Func<ulong> _nextToken;
-    private readonly Peer _peer;
-    private readonly NodeClock _clock;
 
-    /// <summary>Creates an empty table.</summary>
-    /// <param name="peer">
-    /// The peer that the senders send to. Its circuit's actor gets a <see cref="SenderEnded"/> when a watched actor
-    /// stops.
-    /// </param>
-    /// <param name="nextToken">Returns a number that no peer can guess.</param>
-    /// <param name="clock">Times the answers to Asks.</param>
-    public SenderTable(Peer peer, Func<ulong> nextToken, NodeClock clock)
-    {
-        (_peer, _nextToken, _clock) = (peer, nextToken, clock);
-        _watcher = new(peer.Actor.Path / "senders", sender => OnEnded(peer, sender));
-    }
+    // Used under the lock.
+    private LocalWatcher Watcher => field ??= new(peer.Actor.Path / "senders", OnEnded);
 
     /// <inheritdoc/>
     public bool HasOverflowed { get; private set; }
@@ -113,7 +104,7 @@ internal sealed class SenderTable : IReplyTargets
             var isFirst = entry.WatchedBy is null;
             entry.WatchedBy = process;
             if (isFirst && entry.Actor is PeerRef forwarded)
-                _watcher.Watch(forwarded);
+                Watcher.Watch(forwarded);
             return true;
         }
     }
@@ -131,9 +122,9 @@ internal sealed class SenderTable : IReplyTargets
                 _unwatched.Remove(node);
             if (entry.WatchedBy is not { } process)
                 return;
-            _peer.Actor.Tell(new TokenEnded(entry.Token, process), ActorRefs.NoSender);
+            peer.Actor.Tell(new TokenEnded(entry.Token, process), ActorRefs.NoSender);
             if (entry.Actor is PeerRef)
-                _watcher.Unwatch(sender);
+                Watcher.Unwatch(sender);
         }
     }
 
@@ -145,7 +136,7 @@ internal sealed class SenderTable : IReplyTargets
         lock (_lock)
         {
             foreach (var entry in _byToken.Values.Where(entry => entry.IsWatched))
-                _watcher.Unwatch(entry.Actor);
+                Watcher.Unwatch(entry.Actor);
             _byActor.Clear();
             _byToken.Clear();
             _unwatched.Clear();
@@ -154,7 +145,7 @@ internal sealed class SenderTable : IReplyTargets
 
     // An actor keeps its token until the circuit has handled its last messages. An Ask has no more messages, and ends
     // on a pool thread: waking the circuit from there would change the history of a test with a seed.
-    private void OnEnded(Peer peer, IActorRef sender)
+    private void OnEnded(IActorRef sender)
     {
         if (Route.IsAsk(sender))
             Remove(sender);
@@ -162,12 +153,12 @@ internal sealed class SenderTable : IReplyTargets
             peer.Actor.Tell(new SenderEnded(sender), ActorRefs.NoSender);
     }
 
-    private void BeginRequest(Entry ask, Type type) => ask.Request = (type, _peer.Answers.OnAsked(type, _clock.Now));
+    private void BeginRequest(Entry ask, Type type) => ask.Request = (type, peer.Answers.OnAsked(type, clock.Now));
 
     private void EndRequest(Entry ask, bool isAnswered)
     {
         if (ask.Request is var (type, asked))
-            _peer.Answers.OnEnded(type, isAnswered, asked, _clock.Now);
+            peer.Answers.OnEnded(type, isAnswered, asked, clock.Now);
         ask.Request = null;
     }
 
@@ -184,10 +175,10 @@ internal sealed class SenderTable : IReplyTargets
         }
         ulong token;
         do
-            token = (_nextToken() & ~QuorumBit) | (isOfQuorum ? QuorumBit : 0);
+            token = (nextToken() & ~QuorumBit) | (isOfQuorum ? QuorumBit : 0);
         while (token == 0 || _byToken.ContainsKey(token));
         _byActor[sender] = _byToken[token] = entry = new(sender, token, Route.IsAsk(sender));
-        if (!_watcher.TryWatch(sender))
+        if (!Watcher.TryWatch(sender))
             entry.Unwatched = _unwatched.AddLast(entry);
         if (_unwatched.Count > MaxUnwatched)
         {

@@ -47,7 +47,7 @@ internal sealed record NodeContext(
     /// <summary>
     /// Whether the node knows its members, its peers and their quarantines. Until then it hears no other node.
     /// </summary>
-    public bool HasStarted { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+    public volatile bool HasStarted;
 
     public required NodeClock Clock { get; init; }
 

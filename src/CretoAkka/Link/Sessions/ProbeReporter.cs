@@ -12,7 +12,7 @@ namespace CretoAkka.Sessions;
 /// <param name="newIncarnation">Called when the peer turns out to have restarted.</param>
 /// <param name="forgetLatencies">Called when the latencies so far are not typical.</param>
 internal sealed class ProbeReporter(CircuitGate gate, Action? newIncarnation = null, Action? forgetLatencies = null)
-    : ICircuitDoor<Admission>
+    : ILinkGate<Admission>
 {
     /// <inheritdoc/>
     public Circuit Circuit => gate.Circuit;
@@ -23,7 +23,7 @@ internal sealed class ProbeReporter(CircuitGate gate, Action? newIncarnation = n
     /// <inheritdoc/>
     public TimeSpan OpenTimeout => gate.Peer.Settings.Circuit.OpenTimeout;
 
-    bool ICircuitDoor<Admission>.IsDebugging => Debugger.IsAttached;
+    bool ILinkGate<Admission>.IsDebugging => Debugger.IsAttached;
 
     private LatencyRecorder Acks => gate.Latency.EnsureSession(gate.Peer);
 
@@ -51,7 +51,7 @@ internal sealed class ProbeReporter(CircuitGate gate, Action? newIncarnation = n
     /// Reports an answer that arrived in time, but proves only that the peer is alive. The answer counts as neither a
     /// success nor a failure.
     /// </summary>
-    public void Hear(Admission permit, TimeSpan latency, TimeSpan now)
+    public void ReportAlive(Admission permit, TimeSpan latency, TimeSpan now)
     {
         Late(latency, now);
         gate.Outcomes.CompleteProbe(permit, Outcome.Neutral, FailureCause.Unspecified);
@@ -61,7 +61,8 @@ internal sealed class ProbeReporter(CircuitGate gate, Action? newIncarnation = n
     /// Reports a success, because the timeout passed without a reported failure. The peer has not answered, so the
     /// success is not recorded as a sign of life.
     /// </summary>
-    public void Pass(Admission permit) => gate.Outcomes.CompleteProbe(permit, Outcome.Success, FailureCause.Unspecified);
+    public void Pass(Admission permit) =>
+        gate.Outcomes.CompleteProbe(permit, Outcome.Success, FailureCause.Unspecified);
 
     /// <summary>
     /// Reports a failure: the answer arrived in time, but too many of the earlier messages were lost.
@@ -69,16 +70,16 @@ internal sealed class ProbeReporter(CircuitGate gate, Action? newIncarnation = n
     public void FailByLoss(Admission permit, TimeSpan? latency, TimeSpan now) =>
         Fail(permit, FailureCause.Loss, latency, now);
 
-    void ICircuitDoor<Admission>.FailByStuckTarget(Admission permit, TimeSpan? latency, TimeSpan now) =>
+    void ILinkGate<Admission>.FailByStuckTarget(Admission permit, TimeSpan? latency, TimeSpan now) =>
         Fail(permit, FailureCause.Stuck, latency, now);
 
-    void ICircuitDoor<Admission>.OnPingUnanswered(TimeSpan now)
+    void ILinkGate<Admission>.OnPingUnanswered(TimeSpan now)
     {
         gate.Peer.Liveness.OnTimeout();
         gate.LatestProbe.Record(Outcome.Failure, now);
     }
 
-    void ICircuitDoor<Admission>.ForgetLatencies() => forgetLatencies?.Invoke();
+    void ILinkGate<Admission>.ForgetLatencies() => forgetLatencies?.Invoke();
 
     private void Fail(Admission permit, FailureCause cause, TimeSpan? latency, TimeSpan now)
     {

@@ -11,7 +11,7 @@ namespace CretoAkka.Simulation.Links;
 /// Sends the messages for one peer. Runs the production <see cref="OutboundLink{TItem, TPermit}"/>, queue and drain
 /// rate limiter in virtual time, and checks the outcome of every message.
 /// </summary>
-internal sealed class Link : IPeerWay<Parcel>
+internal sealed class Link : ILinkTransport<Parcel>
 {
     private readonly ILinkHost _host;
     private readonly int _peer;
@@ -71,7 +71,7 @@ internal sealed class Link : IPeerWay<Parcel>
     /// </summary>
     public void OnPeerActivity(bool hasNewData, TimeSpan now)
     {
-        _link.Hear(now);
+        _link.OnPeerActivity(now);
         if (!hasNewData)
             return;
         _link.OnPeerData(now);
@@ -82,9 +82,9 @@ internal sealed class Link : IPeerWay<Parcel>
     public void HearOthers(bool isBack, TimeSpan now)
     {
         if (isBack)
-            _link.HearOfReturn(now);
+            _link.OnReportedReturn(now);
         else
-            _link.HearOfFailure(now);
+            _link.OnReportedFailure(now);
     }
 
     /// <summary>Applies changes of the circuit, and sends what is due.</summary>
@@ -123,10 +123,10 @@ internal sealed class Link : IPeerWay<Parcel>
         switch (answer)
         {
             case LinkMessage.Welcome m when m.Nonce == _link.Nonce:
-                _link.Welcome(m.Ping, m.Incarnation, fits: true, now);
+                _link.OnWelcome(m.Ping, m.Incarnation, fits: true, now);
                 break;
             case LinkMessage.Acknowledged m when _link.IsEstablished:
-                if (_link.Take(m.Acknowledgement, isProven: false, now) == AckVerdict.Accepted)
+                if (_link.OnAck(m.Acknowledgement, isProven: false, now) == AckVerdict.Accepted)
                     RecordProgress(m.Acknowledgement);
                 break;
             case LinkMessage.UnknownSession m when m.Nonce == _link.Nonce && _link.IsEstablished:
@@ -167,38 +167,38 @@ internal sealed class Link : IPeerWay<Parcel>
 
     // The link's transport, and its callbacks for message outcomes.
 
-    bool IPeerWay<Parcel>.IsUp => true;
+    bool ILinkTransport<Parcel>.IsUp => true;
 
-    TimeSpan IPeerWay<Parcel>.Turn => _host.TurnAt(_peer);
+    TimeSpan ILinkTransport<Parcel>.Turn => _host.TurnAt(_peer);
 
-    ulong IPeerWay<Parcel>.NextNonce() => _host.NextNonce();
+    ulong ILinkTransport<Parcel>.NextNonce() => _host.NextNonce();
 
-    void IPeerWay<Parcel>.SayHello(ulong nonce, long ping, bool resolve) =>
+    void ILinkTransport<Parcel>.SayHello(ulong nonce, long ping, bool resolve) =>
         _host.Transmit(_peer, new LinkMessage.Hello(nonce, _host.Incarnation, ping));
 
-    void IPeerWay<Parcel>.Tell(LinkFrame<Parcel> frame)
+    void ILinkTransport<Parcel>.Tell(LinkFrame<Parcel> frame)
     {
         if (frame.Marker != 0)
             Gate.Permits.OnMarkerSent(mayBeDelayed: frame.Position!.Ack == AckRequest.Delayed);
         _host.Transmit(_peer, new LinkMessage.Frame(frame));
     }
 
-    void IPeerWay<Parcel>.Left()
+    void ILinkTransport<Parcel>.Left()
     {
     }
 
-    void IPeerWay<Parcel>.Taken(Pending<Parcel> message) => Books.Taken(message);
+    void ILinkTransport<Parcel>.Taken(Pending<Parcel> message) => Books.Taken(message);
 
-    void IPeerWay<Parcel>.Ended(Pending<Parcel> message, PendingOutcome outcome) => Books.Ended(message, outcome);
+    void ILinkTransport<Parcel>.Ended(Pending<Parcel> message, PendingOutcome outcome) => Books.Ended(message, outcome);
 
-    void IPeerWay<Parcel>.Ended(IReadOnlyList<Ended<Parcel>> messages) => Books.Ended(messages);
+    void ILinkTransport<Parcel>.Ended(IReadOnlyList<Ended<Parcel>> messages) => Books.Ended(messages);
 
     // A simulated peer always has a target, and can read every message.
-    void IPeerWay<Parcel>.Undelivered(Pending<Parcel> message, DeliveryStatus status)
+    void ILinkTransport<Parcel>.Undelivered(Pending<Parcel> message, DeliveryStatus status)
     {
     }
 
-    void IPeerWay<Parcel>.Deferred(Deferral why)
+    void ILinkTransport<Parcel>.Deferred(Deferral why)
     {
     }
 }

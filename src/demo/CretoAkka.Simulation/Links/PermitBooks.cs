@@ -15,7 +15,7 @@ namespace CretoAkka.Simulation.Links;
 /// </summary>
 /// <param name="gate">The circuit's gate.</param>
 /// <param name="probes">Reports the outcomes of pings and markers to the gate.</param>
-internal sealed class PermitBooks(CircuitGate gate, ICircuitDoor<Admission> probes) : ICircuitDoor<CheckedPermit>
+internal sealed class PermitBooks(CircuitGate gate, ILinkGate<Admission> probes) : ILinkGate<CheckedPermit>
 {
     // Few permits are outstanding at once, so a list is faster than a hash table.
     private readonly List<CheckedPermit> _inUse = [];
@@ -134,76 +134,76 @@ internal sealed class PermitBooks(CircuitGate gate, ICircuitDoor<Admission> prob
 
     // Pings and markers, for the link.
 
-    Circuit ICircuitDoor<CheckedPermit>.Circuit => gate.Circuit;
+    Circuit ILinkGate<CheckedPermit>.Circuit => gate.Circuit;
 
-    TimeSpan ICircuitDoor<CheckedPermit>.Timeout => probes.Timeout;
+    TimeSpan ILinkGate<CheckedPermit>.Timeout => probes.Timeout;
 
-    TimeSpan ICircuitDoor<CheckedPermit>.OpenTimeout => probes.OpenTimeout;
+    TimeSpan ILinkGate<CheckedPermit>.OpenTimeout => probes.OpenTimeout;
 
-    bool ICircuitDoor<CheckedPermit>.TryAdmit(
+    bool ILinkGate<CheckedPermit>.TryAdmit(
         TimeSpan now, TimeSpan patience, [MaybeNullWhen(false)] out CheckedPermit permit)
     {
         permit = probes.TryAdmit(now, patience, out var admission) ? AddProbe(admission, patience, now) : null;
         return permit is not null;
     }
 
-    void ICircuitDoor<CheckedPermit>.Succeed(CheckedPermit permit, TimeSpan? latency, TimeSpan now)
+    void ILinkGate<CheckedPermit>.Succeed(CheckedPermit permit, TimeSpan? latency, TimeSpan now)
     {
         var before = Settle(permit);
         probes.Succeed(permit.Admission, latency, now);
         CheckIgnored(before);
     }
 
-    void ICircuitDoor<CheckedPermit>.Hear(CheckedPermit permit, TimeSpan latency, TimeSpan now)
+    void ILinkGate<CheckedPermit>.ReportAlive(CheckedPermit permit, TimeSpan latency, TimeSpan now)
     {
         var before = Settle(permit);
-        probes.Hear(permit.Admission, latency, now);
+        probes.ReportAlive(permit.Admission, latency, now);
         CheckIgnored(before);
     }
 
-    void ICircuitDoor<CheckedPermit>.FailByLoss(CheckedPermit permit, TimeSpan? latency, TimeSpan now)
+    void ILinkGate<CheckedPermit>.FailByLoss(CheckedPermit permit, TimeSpan? latency, TimeSpan now)
     {
         var before = Settle(permit);
         probes.FailByLoss(permit.Admission, latency, now);
         CheckIgnored(before);
     }
 
-    void ICircuitDoor<CheckedPermit>.FailByStuckTarget(CheckedPermit permit, TimeSpan? latency, TimeSpan now)
+    void ILinkGate<CheckedPermit>.FailByStuckTarget(CheckedPermit permit, TimeSpan? latency, TimeSpan now)
     {
         var before = Settle(permit);
         probes.FailByStuckTarget(permit.Admission, latency, now);
         CheckIgnored(before);
     }
 
-    bool ICircuitDoor<CheckedPermit>.IsDebugging => false;
+    bool ILinkGate<CheckedPermit>.IsDebugging => false;
 
-    void ICircuitDoor<CheckedPermit>.ForgetLatencies() => probes.ForgetLatencies();
+    void ILinkGate<CheckedPermit>.ForgetLatencies() => probes.ForgetLatencies();
 
-    void ICircuitDoor<CheckedPermit>.OnPingUnanswered(TimeSpan now) => probes.OnPingUnanswered(now);
+    void ILinkGate<CheckedPermit>.OnPingUnanswered(TimeSpan now) => probes.OnPingUnanswered(now);
 
-    void ICircuitDoor<CheckedPermit>.FailBySilence(CheckedPermit permit, TimeSpan waited, TimeSpan now)
+    void ILinkGate<CheckedPermit>.FailBySilence(CheckedPermit permit, TimeSpan waited, TimeSpan now)
     {
         var before = Settle(permit);
         probes.FailBySilence(permit.Admission, waited, now);
         CheckIgnored(before);
     }
 
-    void ICircuitDoor<CheckedPermit>.Ignore(CheckedPermit permit, TimeSpan now)
+    void ILinkGate<CheckedPermit>.Ignore(CheckedPermit permit, TimeSpan now)
     {
         var before = Settle(permit);
         probes.Ignore(permit.Admission, now);
         CheckIgnored(before);
     }
 
-    void ICircuitDoor<CheckedPermit>.Late(TimeSpan? latency, TimeSpan now) => probes.Late(latency, now);
+    void ILinkGate<CheckedPermit>.Late(TimeSpan? latency, TimeSpan now) => probes.Late(latency, now);
 
-    void ICircuitDoor<CheckedPermit>.Answer(long generation, TimeSpan now) => probes.Answer(generation, now);
+    void ILinkGate<CheckedPermit>.Answer(long generation, TimeSpan now) => probes.Answer(generation, now);
 
-    void ICircuitDoor<CheckedPermit>.CountBulk(bool arrived, TimeSpan now) => probes.CountBulk(arrived, now);
+    void ILinkGate<CheckedPermit>.CountBulk(bool arrived, TimeSpan now) => probes.CountBulk(arrived, now);
 
-    void ICircuitDoor<CheckedPermit>.MarkersEvery(TimeSpan interval) => probes.MarkersEvery(interval);
+    void ILinkGate<CheckedPermit>.MarkersEvery(TimeSpan interval) => probes.MarkersEvery(interval);
 
-    void ICircuitDoor<CheckedPermit>.Renew(bool isTrusted, TimeSpan now) => probes.Renew(isTrusted, now);
+    void ILinkGate<CheckedPermit>.Renew(bool isTrusted, TimeSpan now) => probes.Renew(isTrusted, now);
 }
 
 /// <summary>A granted permit, as tracked by <see cref="PermitBooks"/>.</summary>

@@ -1,8 +1,8 @@
 using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Quorums;
-using CretoAkka.Fallback;
 using CretoAkka.Gates;
+using CretoAkka.StandIns;
 using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Peers;

@@ -23,7 +23,7 @@ public sealed class OneFileTests() : TestKit("akka.loglevel = DEBUG", "node-2")
         PeerCircuits? circuits = null;
 
         EventFilter.Debug(contains: "ignores that entry").ExpectOne(() =>
-            circuits = new PeerCircuits(new((ExtendedActorSystem)Sys, settings, new PeerCircuitsSetup(), instance: "")));
+            circuits = new PeerCircuits(new((ExtendedActorSystem)Sys, settings, new(), instance: "")));
 
         Assert.Equal(["node-1"], circuits!.GetPeers().Select(peer => peer.Peer.Value));
     }
@@ -32,7 +32,7 @@ public sealed class OneFileTests() : TestKit("akka.loglevel = DEBUG", "node-2")
     public void Messages_that_a_node_sends_to_itself_are_refused_with_the_reason()
     {
         var settings = CretoConfiguration.Reference.WithText(Peers, "all.conf").ToSettings();
-        var circuits = new PeerCircuits(new((ExtendedActorSystem)Sys, settings, new PeerCircuitsSetup(), instance: ""));
+        var circuits = new PeerCircuits(new((ExtendedActorSystem)Sys, settings, new(), instance: ""));
 
         circuits.Supervisor.Tell(new Send("node-2", "vote", Receipt: true), TestActor);
 

@@ -2,7 +2,7 @@ using CretoAkka.Calls;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
-using CretoAkka.Gates.Calls;
+using CretoAkka.Gates.CallRules;
 using CretoAkka.Tests.Support;
 using CsCheck;
 

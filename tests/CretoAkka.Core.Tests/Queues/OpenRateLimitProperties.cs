@@ -5,14 +5,14 @@ namespace CretoAkka.Core.Tests.Queues;
 
 /// <summary>Compares the rate limit with a reference model that counts down in steps of 50 ms.</summary>
 [Trait("Rule", "rate-limit")]
-public class TricklePaceProperties
+public class OpenRateLimitProperties
 {
     private const int StepMilliseconds = 50;
 
     private static readonly Gen<(int Wait, int Kind, int Size)[]> Histories =
         Gen.Select(Gen.OneOf(Gen.Int[0, 3], Gen.Int[0, 60]), Gen.Int[0, 5], Gen.Int[0, 20_000]).Array[0, 120];
 
-    private TricklePace _pace = new(TimeSpan.FromSeconds(1));
+    private OpenRateLimit _pace = new(TimeSpan.FromSeconds(1));
     private int _now;
     private int _tokens = 4;
     private int _earnedSteps;
@@ -26,7 +26,7 @@ public class TricklePaceProperties
     [Fact]
     public void The_rate_limit_agrees_with_its_reference_model() => Histories.Seeded().Sample(history =>
     {
-        var model = new TricklePaceProperties();
+        var model = new OpenRateLimitProperties();
         foreach (var (wait, kind, size) in history)
         {
             model.Wait(wait);
@@ -36,8 +36,8 @@ public class TricklePaceProperties
 
     private TimeSpan Now => TimeSpan.FromMilliseconds(_now * StepMilliseconds);
 
-    private int Allowance => _tokens > 0 ? TricklePace.FrameBytes
-        : !_isAcknowledged && _untilProbe <= 0 ? TricklePace.ProbeBytes : 0;
+    private int Allowance => _tokens > 0 ? OpenRateLimit.FrameBytes
+        : !_isAcknowledged && _untilProbe <= 0 ? OpenRateLimit.ProbeBytes : 0;
 
     // Checks the allowance at each step, and that NextAt predicted when it would become positive.
     private void Wait(int steps)
@@ -77,7 +77,7 @@ public class TricklePaceProperties
         {
             case 0: Acknowledge(_pace.Frame); break;
             case 1: Acknowledge(_pace.Frame - 1); break;
-            case 2: Hear(); _pace = _pace.Heard(); break;
+            case 2: Hear(); _pace = _pace.OnPeerActivity(); break;
             default: Send(size); break;
         }
         FastAssert.Equal(Allowance, _pace.Allowance(Now));

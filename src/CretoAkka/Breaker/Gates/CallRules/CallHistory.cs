@@ -3,7 +3,7 @@ using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Latency;
 
-namespace CretoAkka.Gates.Calls;
+namespace CretoAkka.Gates.CallRules;
 
 /// <summary>
 /// Remembers what the earlier calls of one kind say about the timeout of the next call. <see cref="CallTimeout"/> uses

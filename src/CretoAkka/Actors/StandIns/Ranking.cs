@@ -1,6 +1,6 @@
 using CretoAkka.Gates;
 
-namespace CretoAkka.Fallback;
+namespace CretoAkka.StandIns;
 
 /// <summary>
 /// Finds the healthiest eligible peer. The cost per message hardly grows with the number of peers. Not thread-safe.

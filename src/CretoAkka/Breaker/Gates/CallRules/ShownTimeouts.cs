@@ -1,6 +1,6 @@
 using CretoAkka.Latency;
 
-namespace CretoAkka.Gates.Calls;
+namespace CretoAkka.Gates.CallRules;
 
 /// <summary>The timeouts that queries and metrics show for a peer.</summary>
 internal readonly struct ShownTimeouts(CircuitGate gate)

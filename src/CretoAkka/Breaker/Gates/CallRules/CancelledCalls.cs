@@ -1,4 +1,4 @@
-namespace CretoAkka.Gates.Calls;
+namespace CretoAkka.Gates.CallRules;
 
 /// <summary>Notices that callers give up on all calls to a peer, which hides a hang. Thread-safe.</summary>
 /// <remarks>That is worth a warning, but is no failure: the slowest healthy peer of a quorum looks the same.</remarks>

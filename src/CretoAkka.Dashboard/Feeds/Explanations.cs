@@ -9,7 +9,7 @@ namespace CretoAkka.Dashboard.Feeds;
 /// Says what is wrong, for a reader who does not know the names of the causes. The page and <c>creto peers</c> both
 /// show these words.
 /// </summary>
-internal static class PlainWords
+internal static class Explanations
 {
     /// <summary>Returns the one sentence that says whom a node reaches, and who is missing.</summary>
     public static string Headline(string node, QuorumStats quorum, GroupSummary? groups, IReadOnlyList<PeerReport> all)

@@ -8,7 +8,7 @@ namespace CretoAkka.Core.Links;
 /// notified of each message's outcome.
 /// </summary>
 /// <typeparam name="TItem">The type of the messages.</typeparam>
-internal interface IPeerWay<TItem>
+internal interface ILinkTransport<TItem>
 {
     /// <summary>
     /// Whether the transport can send now. While this is false, messages wait, and pings and markers

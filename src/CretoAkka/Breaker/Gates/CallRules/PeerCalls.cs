@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using CretoAkka.Core.Circuits;
 
-namespace CretoAkka.Gates.Calls;
+namespace CretoAkka.Gates.CallRules;
 
 /// <summary>The record of the calls to one peer, apart from its circuit. Thread-safe.</summary>
 /// <param name="withoutKind">The latencies of the calls that have no kind.</param>

@@ -10,7 +10,7 @@ using CretoAkka.References;
 using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;
 
-namespace CretoAkka.Fallback;
+namespace CretoAkka.StandIns;
 
 /// <summary>
 /// The messages that wait until any peer is healthy and has room. The limits of a peer's queue apply here too: those of
@@ -223,7 +223,8 @@ internal sealed class HeldMessages
             _node.MessageLog.GaveUp(
                 message.Peer, message.Payload, DropReporter.WhyNotForwarded(outcome), held.Gate.Peer.Actor);
         else if (outcome != PendingOutcome.Superseded)
-            _node.MessageLog.Dropped.Publish(message.Payload, DropReporter.WhyNotForwarded(outcome), held.Gate.Peer.Actor);
+            _node.MessageLog.Dropped.Publish(
+                message.Payload, DropReporter.WhyNotForwarded(outcome), held.Gate.Peer.Actor);
     }
 
     private void PublishStats(TimeSpan now)

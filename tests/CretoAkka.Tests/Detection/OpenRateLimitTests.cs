@@ -8,7 +8,7 @@ namespace CretoAkka.Tests.Detection;
 
 /// <summary>Rate-limited sending to a peer whose circuit is open.</summary>
 [Trait("Rule", "rate-limit")]
-public sealed class TrickleTests : VirtualNetworkTest
+public sealed class OpenRateLimitTests : VirtualNetworkTest
 {
     private static readonly TimeSpan Refill = Ms(250);
 

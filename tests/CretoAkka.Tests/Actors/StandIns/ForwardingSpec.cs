@@ -5,7 +5,7 @@ using CretoAkka.Core.Queues;
 using CretoAkka.Tests.Support;
 using static CretoAkka.Circuits.CircuitProtocol;
 
-namespace CretoAkka.Tests.Fallback;
+namespace CretoAkka.Tests.StandIns;
 
 [Trait("Rule", "stand-ins")]
 public class ForwardingSpec : CircuitTestKit

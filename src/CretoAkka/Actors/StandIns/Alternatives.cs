@@ -6,7 +6,7 @@ using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Sessions;
 
-namespace CretoAkka.Fallback;
+namespace CretoAkka.StandIns;
 
 /// <summary>Finds the peers that can take over messages of another peer, healthiest first. Thread-safe.</summary>
 /// <param name="gates">All peers.</param>
@@ -19,7 +19,7 @@ internal sealed class Alternatives(
     : IStandIns
 {
     // A message joins a stand-in's backlog after this fraction of max-queue-time, or after half of its expiry.
-    private const int PatienceDivisor = 10;
+    private const int WaitDivisor = 10;
 
     private volatile MessageStats _held = MessageStats.Nothing;
 
@@ -64,12 +64,12 @@ internal sealed class Alternatives(
     {
         if (traits.IsReserved && (standIn.Peer.Channel.OverfilledClasses & (1 << traits.Class.Index)) != 0)
             return false; // A call of SendAsync to the stand-in itself would wait too.
-        var isPatient = waited < bounds.MaxQueueTime / PatienceDivisor
+        var mayWait = waited < bounds.MaxQueueTime / WaitDivisor
             && (traits.Expiry is null || waited < traits.Expiry / 2);
         var stats = standIn.Peer.Counters.MessageStats;
         ReadOnlySpan<ClassStats> classes = [stats.Critical, stats.Normal, stats.Bulk];
         var (messages, bytes) = (0, 0L);
-        foreach (var ahead in classes[..(traits.Class.Index + (isPatient ? 1 : 0))])
+        foreach (var ahead in classes[..(traits.Class.Index + (mayWait ? 1 : 0))])
             (messages, bytes) = (messages + ahead.Waiting, bytes + ahead.WaitingBytes);
         return messages < Room && bytes < RoomInBytes;
     }

@@ -4,7 +4,7 @@ using CretoAkka.Configuration;
 using CretoAkka.Metrics;
 using CretoAkka.Tests.Support.Virtual;
 
-namespace CretoAkka.Tests.Fallback;
+namespace CretoAkka.Tests.StandIns;
 
 /// <summary>Every message for the cut-off peer b is delivered or counted, also when the node stops.</summary>
 [Trait("Rule", "stand-ins")]

@@ -10,7 +10,7 @@ namespace CretoAkka.Core.Links;
 /// <typeparam name="TPermit">
 /// The type of a permit. The link passes each permit back together with its outcome.
 /// </typeparam>
-internal interface ICircuitDoor<TPermit>
+internal interface ILinkGate<TPermit>
 {
     /// <summary>The peer's circuit in its current state.</summary>
     Circuit Circuit { get; }
@@ -28,10 +28,10 @@ internal interface ICircuitDoor<TPermit>
 
     /// <summary>Asks for a permit to send a ping or a marker.</summary>
     /// <param name="now">The current monotonic time.</param>
-    /// <param name="patience">How long the peer may take to answer.</param>
+    /// <param name="timeout">How long the peer may take to answer.</param>
     /// <param name="permit">The permit, if the method returns true.</param>
     /// <returns>Whether the circuit granted a permit.</returns>
-    bool TryAdmit(TimeSpan now, TimeSpan patience, [MaybeNullWhen(false)] out TPermit permit);
+    bool TryAdmit(TimeSpan now, TimeSpan timeout, [MaybeNullWhen(false)] out TPermit permit);
 
     /// <summary>Reports a success: the peer answered in time.</summary>
     /// <param name="permit">The permit of the ping or marker.</param>
@@ -46,7 +46,7 @@ internal interface ICircuitDoor<TPermit>
     /// <param name="permit">The permit of the ping.</param>
     /// <param name="latency">The measured latency.</param>
     /// <param name="now">The current monotonic time.</param>
-    void Hear(TPermit permit, TimeSpan latency, TimeSpan now);
+    void ReportAlive(TPermit permit, TimeSpan latency, TimeSpan now);
 
     /// <summary>Reports a failure: too many of the messages sent before the marker were lost.</summary>
     /// <param name="permit">The permit of the marker.</param>

@@ -1,4 +1,4 @@
-namespace CretoAkka.Gates.Calls;
+namespace CretoAkka.Gates.CallRules;
 
 /// <summary>
 /// Marks the asynchronous flow of a call that probes a half-open circuit, so that the messages and calls inside that

@@ -22,7 +22,7 @@ namespace CretoAkka.Core.Queues;
 /// Immutable. The times passed in must never decrease.
 /// </para>
 /// </remarks>
-internal sealed record TricklePace
+internal sealed record OpenRateLimit
 {
     /// <summary>
     /// The size limit in bytes of a frame (a batch of messages) that is sent while the token bucket is not empty.
@@ -60,7 +60,7 @@ internal sealed record TricklePace
     /// <summary>Creates the rate limit for a peer to which nothing has been sent yet.</summary>
     /// <param name="probeInterval">The first interval between frames for a peer that does not answer.</param>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="probeInterval"/> is zero or negative.</exception>
-    public TricklePace(TimeSpan probeInterval)
+    public OpenRateLimit(TimeSpan probeInterval)
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(probeInterval, TimeSpan.Zero);
         (_probeInterval, Interval) = (probeInterval, probeInterval);
@@ -95,7 +95,7 @@ internal sealed record TricklePace
     /// The size of the frame. It may exceed <see cref="Allowance"/> only if the frame contains a single message.
     /// </param>
     /// <param name="now">The current monotonic time.</param>
-    public TricklePace Sent(int bytes, TimeSpan now)
+    public OpenRateLimit Sent(int bytes, TimeSpan now)
     {
         var counted = Refill(now);
         var takesToken = counted.Tokens > 0;
@@ -117,9 +117,9 @@ internal sealed record TricklePace
     /// </summary>
     /// <param name="frame">The number of the frame, see <see cref="Frame"/>.</param>
     /// <param name="now">The current monotonic time.</param>
-    public TricklePace Acknowledged(long frame, TimeSpan now)
+    public OpenRateLimit Acknowledged(long frame, TimeSpan now)
     {
-        var counted = Refill(now).Heard();
+        var counted = Refill(now).OnPeerActivity();
         if (IsAcknowledged || frame != Frame || frame == 0)
             return counted;
         var roundTrip = now - LastSentAt < RefillInterval ? now - LastSentAt : RefillInterval;
@@ -130,11 +130,11 @@ internal sealed record TricklePace
     /// Records that the peer sent something, which resets the probe interval. No tokens are added, because this does
     /// not show that the peer receives frames.
     /// </summary>
-    public TricklePace Heard() => this with { Interval = _probeInterval, HasPeerActivity = true };
+    public OpenRateLimit OnPeerActivity() => this with { Interval = _probeInterval, HasPeerActivity = true };
 
     private TimeSpan NextProbe => LastSentAt + (Interval * IntervalsDue);
 
-    private TricklePace Refill(TimeSpan now)
+    private OpenRateLimit Refill(TimeSpan now)
     {
         var credit = IsAcknowledged ? Credit + (now - RefilledAt) : Credit;
         var earned = credit.Ticks / RefillInterval.Ticks;

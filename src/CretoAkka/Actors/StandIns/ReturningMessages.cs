@@ -2,7 +2,7 @@ using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
 
-namespace CretoAkka.Fallback;
+namespace CretoAkka.StandIns;
 
 /// <summary>
 /// Returns the held messages of a peer whose circuit has closed, ahead of those for other peers. A message that is read

@@ -1,6 +1,6 @@
 using CretoAkka.Configuration;
 
-namespace CretoAkka.Gates.Calls;
+namespace CretoAkka.Gates.CallRules;
 
 /// <summary>The latencies of one peer for each kind of call that the application has named. Thread-safe.</summary>
 internal sealed class CallKinds

@@ -1,4 +1,4 @@
-namespace CretoAkka.Gates.Calls;
+namespace CretoAkka.Gates.CallRules;
 
 /// <summary>Counts the operations that wait for one peer, for <c>max-concurrent-calls</c>. Thread-safe.</summary>
 internal sealed class CallLimit

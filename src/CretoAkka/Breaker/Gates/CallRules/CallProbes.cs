@@ -1,6 +1,6 @@
 using CretoAkka.Core.Circuits;
 
-namespace CretoAkka.Gates.Calls;
+namespace CretoAkka.Gates.CallRules;
 
 /// <summary>
 /// Tracks the calls that probe one half-open circuit. Decides whether another call may start, and keeps the deadlines

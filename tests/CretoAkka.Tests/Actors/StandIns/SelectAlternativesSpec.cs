@@ -1,6 +1,6 @@
 using CretoAkka.Tests.Support;
 
-namespace CretoAkka.Tests.Fallback;
+namespace CretoAkka.Tests.StandIns;
 
 [Trait("Rule", "stand-ins")]
 public class SelectAlternativesSpec : CircuitTestKit

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 
-namespace CretoAkka.Gates.Calls;
+namespace CretoAkka.Gates.CallRules;
 
 /// <summary>
 /// Tracks the calls that have waited too long since the peer last answered a call. They show a hang before any call

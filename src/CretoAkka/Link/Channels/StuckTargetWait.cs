@@ -1,7 +1,7 @@
 namespace CretoAkka.Channels;
 
 /// <summary>Decides how long <c>SendAsync</c> calls wait for a target that is reported as stuck.</summary>
-internal sealed class StuckTargetPatience
+internal sealed class StuckTargetWait
 {
     // The report of a stuck target may be out of date, so a call waits for the next one. Calls that follow a refusal do
     // not wait, or a stuck target would slow down every call.

@@ -3,18 +3,18 @@ using CretoAkka.Core.Queues;
 namespace CretoAkka.Core.Tests.Queues;
 
 [Trait("Rule", "rate-limit")]
-public class TricklePaceTests
+public class OpenRateLimitTests
 {
     private static readonly TimeSpan Start = TimeSpan.FromSeconds(100);
 
-    private TricklePace _pace = new(TimeSpan.FromSeconds(1));
+    private OpenRateLimit _pace = new(TimeSpan.FromSeconds(1));
 
     [Fact]
     public void A_burst_is_limited_to_four_frames()
     {
         for (var frame = 1; frame <= 4; frame++)
         {
-            Assert.Equal(TricklePace.FrameBytes, _pace.Allowance(Start));
+            Assert.Equal(OpenRateLimit.FrameBytes, _pace.Allowance(Start));
             Send(0);
             Assert.Equal(frame, _pace.Frame);
         }
@@ -29,7 +29,7 @@ public class TricklePaceTests
         _pace = _pace.Acknowledged(4, At(100));
         Assert.Equal(At(250), _pace.NextAt(At(100)));
         Assert.Equal(0, _pace.Allowance(At(249)));
-        Assert.Equal(TricklePace.FrameBytes, _pace.Allowance(At(250)));
+        Assert.Equal(OpenRateLimit.FrameBytes, _pace.Allowance(At(250)));
     }
 
     [Fact]
@@ -89,7 +89,7 @@ public class TricklePaceTests
             at += seconds * 1000;
             Assert.Equal(At(at), _pace.NextAt(At(at - 1)));
             Assert.Equal(0, _pace.Allowance(At(at - 1)));
-            Assert.Equal(TricklePace.ProbeBytes, _pace.Allowance(At(at)));
+            Assert.Equal(OpenRateLimit.ProbeBytes, _pace.Allowance(At(at)));
             Send(at);
         }
     }
@@ -101,7 +101,7 @@ public class TricklePaceTests
         Send(1000);
         Send(3000);
         Assert.Equal(At(7000), _pace.NextAt(At(3000)));
-        _pace = _pace.Heard();
+        _pace = _pace.OnPeerActivity();
         Assert.Equal(At(4000), _pace.NextAt(At(3000)));
         Send(4000);
         Assert.Equal(At(5000), _pace.NextAt(At(4000)));
@@ -113,7 +113,7 @@ public class TricklePaceTests
     public void An_oversized_message_delays_the_next_frame_proportionally()
     {
         SpendAll();
-        _pace = _pace.Sent((2 * TricklePace.ProbeBytes) + 1, At(1000));
+        _pace = _pace.Sent((2 * OpenRateLimit.ProbeBytes) + 1, At(1000));
         Assert.Equal(At(1000 + (3 * 2000)), _pace.NextAt(At(1000)));
     }
 
@@ -124,13 +124,13 @@ public class TricklePaceTests
         Send(1000);
         _pace = _pace.Acknowledged(5, At(1100));
         Assert.Equal(At(1250), _pace.NextAt(At(1100)));
-        Assert.Equal(TricklePace.FrameBytes, _pace.Allowance(At(1250)));
+        Assert.Equal(OpenRateLimit.FrameBytes, _pace.Allowance(At(1250)));
     }
 
     [Fact]
     public void A_probe_interval_above_8_s_does_not_change()
     {
-        _pace = new TricklePace(TimeSpan.FromSeconds(20));
+        _pace = new OpenRateLimit(TimeSpan.FromSeconds(20));
         SpendAll();
         Send(20_000);
         Assert.Equal(At(40_000), _pace.NextAt(At(20_000)));
@@ -138,13 +138,13 @@ public class TricklePaceTests
 
     [Fact]
     public void A_probe_interval_of_zero_is_refused() =>
-        Assert.Throws<ArgumentOutOfRangeException>(() => new TricklePace(TimeSpan.Zero));
+        Assert.Throws<ArgumentOutOfRangeException>(() => new OpenRateLimit(TimeSpan.Zero));
 
     [Fact]
     public void A_frame_of_exactly_the_allowance_costs_one_interval()
     {
         SpendAll();
-        _pace = _pace.Sent(TricklePace.ProbeBytes, At(1000));
+        _pace = _pace.Sent(OpenRateLimit.ProbeBytes, At(1000));
         Assert.Equal(At(3000), _pace.NextAt(At(1000)));
     }
 

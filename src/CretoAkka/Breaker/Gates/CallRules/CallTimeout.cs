@@ -3,7 +3,7 @@ using CretoAkka.Configuration;
 using CretoAkka.Core;
 using CretoAkka.Core.Latency;
 
-namespace CretoAkka.Gates.Calls;
+namespace CretoAkka.Gates.CallRules;
 
 /// <summary>How long a call may take, and what has decided that. A running call keeps both through a reload.</summary>
 internal readonly record struct CallTimeout(TimeSpan Duration, TimeoutSource Source)

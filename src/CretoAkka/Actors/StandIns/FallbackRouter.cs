@@ -9,7 +9,7 @@ using CretoAkka.Metrics;
 using CretoAkka.Payloads;
 using static CretoAkka.Circuits.CircuitProtocol;
 
-namespace CretoAkka.Fallback;
+namespace CretoAkka.StandIns;
 
 /// <summary>
 /// Routes messages to the healthiest other peer while the circuit of their addressee is open. Only messages that any
