@@ -7,8 +7,8 @@ public sealed class CircuitBreakerOptions : CircuitOptions
     public FallbackOptions Fallback { get; } = new();
 
     /// <summary>
-    /// The maximum number of peers: 1 to 1,000,000, default 1,000. Must not be less than the number of configured
-    /// <see cref="Peers"/>. Key <c>max-peers</c>.
+    /// The maximum number of peers. Must not be less than the number of configured <see cref="Peers"/>. Key
+    /// <c>max-peers</c>.
     /// </summary>
     public int? MaxPeers { get; set; }
 
@@ -26,14 +26,13 @@ public sealed class CircuitBreakerOptions : CircuitOptions
 public sealed class FallbackOptions
 {
     /// <summary>
-    /// The maximum number of queued messages of one class for a peer that is cut off: 1 to 1,000,000, default 1,000.
-    /// Key <c>max-queue-size</c>.
+    /// The maximum number of queued messages of one class for a peer that is cut off. Key <c>max-queue-size</c>.
     /// </summary>
     public int? MaxQueueSize { get; set; }
 
     /// <summary>
     /// How long <see cref="MaxQueueSize"/> is not enforced for a failed peer with a session, so that a pause or a
-    /// restart loses no messages: 0 to 1 day, default 2 minutes. Key <c>grace-period</c>.
+    /// restart loses no messages. Key <c>grace-period</c>.
     /// </summary>
     public TimeSpan? GracePeriod { get; set; }
 
@@ -44,25 +43,22 @@ public sealed class FallbackOptions
     public long? MaxQueueBytes { get; set; }
 
     /// <summary>
-    /// The maximum size of queued messages for all peers together, in bytes: by default a quarter of the memory that
-    /// the process may use. Key <c>max-total-bytes</c>.
+    /// The maximum size of queued messages for all peers together, in bytes. Key <c>max-total-bytes</c>.
     /// </summary>
     public long? MaxTotalBytes { get; set; }
 
     /// <summary>
-    /// The maximum time that a message stays queued: 1 ms to 1 day, default 300 s. Key <c>max-queue-time</c>.
-    /// It counts from the last acknowledgement of the message's class.
+    /// The maximum time that a message stays queued. Key <c>max-queue-time</c>. It counts from the last acknowledgement
+    /// of the message's class.
     /// </summary>
     public TimeSpan? MaxQueueTime { get; set; }
 
-    /// <summary>
-    /// The maximum number of retries for a lost message: 0 to 1,000, default 3. Key <c>max-retries</c>.
-    /// </summary>
+    /// <summary>The maximum number of retries for a lost message. Key <c>max-retries</c>.</summary>
     public int? MaxRetries { get; set; }
 
     /// <summary>
-    /// How many queued messages are sent per second after the peer has recovered: up to 1,000,000. The default, 0,
-    /// sends as fast as the peer acknowledges, or 500 per second if the peer has no session. Key <c>drain-rate</c>.
+    /// How many queued messages are sent per second after the peer has recovered. Zero sends as fast as the
+    /// peer acknowledges, or 500 per second if the peer has no session. Key <c>drain-rate</c>.
     /// </summary>
     public int? DrainRate { get; set; }
 

@@ -10,47 +10,31 @@ public abstract class CircuitOptions
 {
     private protected CircuitOptions() { }
 
-    /// <summary>
-    /// How many consecutive failures open a closed circuit: 1 to 1,000,000, default 5. Key <c>failure-threshold</c>.
-    /// </summary>
+    /// <summary>How many consecutive failures open a closed circuit. Key <c>failure-threshold</c>.</summary>
     public int? FailureThreshold { get; set; }
 
-    /// <summary>
-    /// How long a circuit stays open before it becomes half-open: 1 ms to 1 day, default 30 s. Key <c>timeout</c>.
-    /// </summary>
+    /// <summary>How long a circuit stays open before it becomes half-open. Key <c>timeout</c>.</summary>
     public TimeSpan? Timeout { get; set; }
 
-    /// <summary>
-    /// How many probes may be in flight at once while half-open: 1 to 1,000,000, default 3. Key
-    /// <c>half-open-max-calls</c>.
-    /// </summary>
+    /// <summary>How many probes may be in flight at once while half-open. Key <c>half-open-max-calls</c>.</summary>
     public int? HalfOpenMaxCalls { get; set; }
 
-    /// <summary>
-    /// How many probes must succeed to close a half-open circuit: 1 to 1,000,000, default 2. Key
-    /// <c>success-threshold</c>.
-    /// </summary>
+    /// <summary>How many probes must succeed to close a half-open circuit. Key <c>success-threshold</c>.</summary>
     public int? SuccessThreshold { get; set; }
 
-    /// <summary>
-    /// How many calls may wait for one peer: 1 to 1,000,000, default off. Key <c>max-concurrent-calls</c>.
-    /// </summary>
+    /// <summary>How many calls may wait for one peer. Key <c>max-concurrent-calls</c>.</summary>
     public int? MaxConcurrentCalls { get; set; }
 
-    /// <summary>
-    /// A fixed timeout for every call that has none of its own: 1 ms to 1 day, default off. Key <c>call-timeout</c>.
-    /// </summary>
+    /// <summary>A fixed timeout for every call that has none of its own. Key <c>call-timeout</c>.</summary>
     public TimeSpan? CallTimeout { get; set; }
 
     /// <summary>
-    /// How long a call may take: 1 ms to 1 day, default 10 s. Below 10 s it is a hard limit, unless the base timeout
-    /// is set. Key <c>request-timeout</c>.
+    /// How long a call may take. Below 10 s it is a hard limit, unless the base timeout is set. Key
+    /// <c>request-timeout</c>.
     /// </summary>
     public TimeSpan? RequestTimeout { get; set; }
 
-    /// <summary>
-    /// Whether calls soon probe a circuit that unanswered calls opened: default true. Key <c>early-probes</c>.
-    /// </summary>
+    /// <summary>Whether calls soon probe a circuit that unanswered calls opened. Key <c>early-probes</c>.</summary>
     public bool? EarlyProbes { get; set; }
 
     /// <summary>
@@ -83,51 +67,42 @@ public abstract class CircuitOptions
 public sealed class AdaptiveTimeoutOptions
 {
     /// <summary>
-    /// Whether calls use the adaptive timeout instead of <see cref="CircuitOptions.RequestTimeout"/>: default true. Key
+    /// Whether calls use the adaptive timeout instead of <see cref="CircuitOptions.RequestTimeout"/>. Key
     /// <c>enabled</c>.
     /// </summary>
     public bool? Enabled { get; set; }
 
     /// <summary>
-    /// The timeout of a call until the peer has <see cref="MinSamples"/> latency samples: default 10 s. Key
-    /// <c>base-timeout</c>.
+    /// The timeout of a call until the peer has <see cref="MinSamples"/> latency samples. Key <c>base-timeout</c>.
     /// </summary>
     public TimeSpan? BaseTimeout { get; set; }
 
     /// <summary>
-    /// The percentile of the peer's latency from which the timeout is calculated: above 0 to 100, default 99. Key
-    /// <c>percentile</c>.
+    /// The percentile of the peer's latency from which the timeout is calculated. Key <c>percentile</c>.
     /// </summary>
     public double? Percentile { get; set; }
 
     /// <summary>
-    /// The factor by which the latency percentile is multiplied to get the timeout: 1 to 100, default 2. Key
-    /// <c>multiplier</c>.
+    /// The factor by which the latency percentile is multiplied to get the timeout. Key <c>multiplier</c>.
     /// </summary>
     public double? Multiplier { get; set; }
 
-    /// <summary>
-    /// The lower limit of the adaptive timeout: 1 ms to 1 day, default 100 ms. Key <c>min-timeout</c>.
-    /// </summary>
+    /// <summary>The lower limit of the adaptive timeout. Key <c>min-timeout</c>.</summary>
     public TimeSpan? MinTimeout { get; set; }
 
-    /// <summary>The upper limit of the adaptive timeout: 1 ms to 1 day, default 30 s. Key <c>max-timeout</c>.</summary>
+    /// <summary>The upper limit of the adaptive timeout. Key <c>max-timeout</c>.</summary>
     public TimeSpan? MaxTimeout { get; set; }
 
     /// <summary>
-    /// How many of the latest latency samples are used to calculate the timeout: 1 to 10,000, default 100. Key
-    /// <c>max-samples</c>.
+    /// How many of the latest latency samples are used to calculate the timeout. Key <c>max-samples</c>.
     /// </summary>
     public int? MaxSamples { get; set; }
 
-    /// <summary>
-    /// How many latency samples the timeout needs before it adapts: 1 to 10,000, default 10. Key <c>min-samples</c>.
-    /// </summary>
+    /// <summary>How many latency samples the timeout needs before it adapts. Key <c>min-samples</c>.</summary>
     public int? MinSamples { get; set; }
 
     /// <summary>
-    /// Whether the adaptive timeout ends a call, even before the request timeout: default false. Key
-    /// <c>shortens-calls</c>.
+    /// Whether the adaptive timeout ends a call, even before the request timeout. Key <c>shortens-calls</c>.
     /// </summary>
     public bool? ShortensCalls { get; set; }
 }
@@ -139,17 +114,16 @@ public sealed class AdaptiveTimeoutOptions
 public sealed class BackoffOptions
 {
     /// <summary>
-    /// The factor by which the open period is multiplied each time the circuit opens again: 1 to 100, default 1 (the
-    /// period does not grow). Key <c>factor</c>.
+    /// The factor by which the open period is multiplied each time the circuit opens again. Key <c>factor</c>.
     /// </summary>
     public double? Factor { get; set; }
 
-    /// <summary>The longest open period: 1 ms to 1 day, default 5 minutes. Key <c>max</c>.</summary>
+    /// <summary>The longest open period. Key <c>max</c>.</summary>
     public TimeSpan? Max { get; set; }
 
     /// <summary>
-    /// The largest share of an open period that is subtracted at random, so that nodes do not probe at the same moment:
-    /// 0 to below 1, default 0. Key <c>jitter</c>.
+    /// The largest share of an open period that is subtracted at random, so that nodes do not probe at the same moment.
+    /// Key <c>jitter</c>.
     /// </summary>
     public double? Jitter { get; set; }
 }
@@ -161,22 +135,18 @@ public sealed class BackoffOptions
 /// </summary>
 public sealed class CallFailureRateOptions
 {
-    /// <summary>Whether a high failure rate of calls opens the circuit: default false. Key <c>enabled</c>.</summary>
+    /// <summary>Whether a high failure rate of calls opens the circuit. Key <c>enabled</c>.</summary>
     public bool? Enabled { get; set; }
 
-    /// <summary>The share of failed calls that opens the circuit: above 0 to 1, default 0.5. Key <c>rate</c>.</summary>
+    /// <summary>The share of failed calls that opens the circuit. Key <c>rate</c>.</summary>
     public double? Rate { get; set; }
 
     /// <summary>
-    /// How many calls must be recorded before their failure rate can open the circuit: 1 to <see cref="Window"/>,
-    /// default 20. Key <c>min-outcomes</c>.
+    /// How many calls must be recorded before their failure rate can open the circuit. Key <c>min-outcomes</c>.
     /// </summary>
     public int? MinOutcomes { get; set; }
 
-    /// <summary>
-    /// The number of recent calls over which the failure rate is calculated: 1 to 10,000, default 100. Key
-    /// <c>window</c>.
-    /// </summary>
+    /// <summary>The number of recent calls over which the failure rate is calculated. Key <c>window</c>.</summary>
     public int? Window { get; set; }
 }
 
@@ -186,26 +156,22 @@ public sealed class CallFailureRateOptions
 /// </summary>
 public sealed class SlowCallOptions
 {
-    /// <summary>Whether a high share of slow calls opens the circuit: default false. Key <c>enabled</c>.</summary>
+    /// <summary>Whether a high share of slow calls opens the circuit. Key <c>enabled</c>.</summary>
     public bool? Enabled { get; set; }
 
-    /// <summary>
-    /// The threshold at which a call counts as slow: 1 ms to 1 day, default 1 s. Key <c>duration</c>.
-    /// </summary>
+    /// <summary>The threshold at which a call counts as slow. Key <c>duration</c>.</summary>
     public TimeSpan? Duration { get; set; }
 
-    /// <summary>The share of slow calls that opens the circuit: above 0 to 1, default 0.5. Key <c>rate</c>.</summary>
+    /// <summary>The share of slow calls that opens the circuit. Key <c>rate</c>.</summary>
     public double? Rate { get; set; }
 
     /// <summary>
-    /// How many calls must be recorded before the share of slow calls can open the circuit: 1 to <see cref="Window"/>,
-    /// default 20. Key <c>min-outcomes</c>.
+    /// How many calls must be recorded before the share of slow calls can open the circuit. Key <c>min-outcomes</c>.
     /// </summary>
     public int? MinOutcomes { get; set; }
 
     /// <summary>
-    /// The number of recent calls over which the share of slow calls is calculated: 1 to 10,000, default 100. Key
-    /// <c>window</c>.
+    /// The number of recent calls over which the share of slow calls is calculated. Key <c>window</c>.
     /// </summary>
     public int? Window { get; set; }
 }

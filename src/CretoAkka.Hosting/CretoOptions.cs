@@ -42,19 +42,17 @@ public sealed class CretoOptions
 /// </summary>
 public sealed class MemoryOptions
 {
-    /// <summary>
-    /// The directory in which the state of the circuits is stored: default none. Key <c>directory</c>.
-    /// </summary>
+    /// <summary>The directory in which the state of the circuits is stored. Key <c>directory</c>.</summary>
     public string? Directory { get; set; }
 
     /// <summary>
-    /// The path of a snapshot store in the configuration of Akka.Persistence, used instead of <see cref="Directory"/>:
-    /// default none. Key <c>snapshot-store</c>.
+    /// The path of a snapshot store in the configuration of Akka.Persistence, used instead of <see cref="Directory"/>.
+    /// Key <c>snapshot-store</c>.
     /// </summary>
     public string? SnapshotStore { get; set; }
 
     /// <summary>
-    /// How long the circuits wait at startup for their stored state to load: default 5 s. Key <c>restore-timeout</c>.
+    /// How long the circuits wait at startup for their stored state to load. Key <c>restore-timeout</c>.
     /// </summary>
     public TimeSpan? RestoreTimeout { get; set; }
 }
@@ -63,46 +61,40 @@ public sealed class MemoryOptions
 public sealed class DashboardOptions
 {
     /// <summary>
-    /// Whether circuits may be forced, reset and released over HTTP: default false. Needs a <see cref="Token"/>. Key
+    /// Whether circuits may be forced, reset and released over HTTP. Needs a <see cref="Token"/>. Key
     /// <c>allow-control</c>.
     /// </summary>
     public bool? AllowControl { get; set; }
 
-    /// <summary>
-    /// The bearer token that a control request must carry: 16 to 256 visible ASCII characters. Keep it secret. Key
-    /// <c>token</c>.
-    /// </summary>
+    /// <summary>The bearer token that a control request must carry. Keep it secret. Key <c>token</c>.</summary>
     public string? Token { get; set; }
 
     /// <summary>
-    /// The HTTP addresses of the nodes that the page shows, including this node, such as <c>http://host:5080</c>: at
-    /// most 64. An empty list keeps the value from .NET's configuration or HOCON. Key <c>nodes</c>.
+    /// The HTTP addresses of the nodes that the page shows, including this node, such as <c>http://host:5080</c>. An
+    /// empty list keeps the value from .NET's configuration or HOCON. Key <c>nodes</c>.
     /// </summary>
     public IList<string> Nodes { get; } = [];
 
-    /// <summary>
-    /// The location of your runbook, to which the page and the commands link: default <c>docs/runbook.md</c>. Key
-    /// <c>runbook</c>.
-    /// </summary>
+    /// <summary>The location of your runbook, to which the page and the commands link. Key <c>runbook</c>.</summary>
     public string? Runbook { get; set; }
 }
 
 /// <summary>Options for exported metrics. Section <c>creto.metrics</c>.</summary>
 public sealed class MetricsOptions
 {
-    /// <summary>Whether metrics are exported: default true. Key <c>enabled</c>.</summary>
+    /// <summary>Whether metrics are exported. Key <c>enabled</c>.</summary>
     public bool? Enabled { get; set; }
 
     /// <summary>
-    /// The number of peers that get metric series of their own: 1 to 100,000, default 1,000. All further peers share
-    /// one series for each metric. Key <c>max-peers</c>.
+    /// The number of peers that get metric series of their own. All further peers share one series for each metric. Key
+    /// <c>max-peers</c>.
     /// </summary>
     public int? MaxPeers { get; set; }
 
     /// <summary>
-    /// The number of peers that get their own series for every metric: 0 to 100,000, default 50. Further peers, up to
-    /// <c>MaxPeers</c>, get their own series only for the metrics that alerts need. For every other metric, they share
-    /// one series. Key <c>detailed-peers</c>.
+    /// The number of peers that get their own series for every metric. Further peers, up to <c>MaxPeers</c>, get their
+    /// own series only for the metrics that alerts need. For every other metric, they share one series. Key
+    /// <c>detailed-peers</c>.
     /// </summary>
     public int? DetailedPeers { get; set; }
 }

@@ -22,33 +22,30 @@ public sealed class QuorumOptions
 
     /// <summary>
     /// When the isolation budget is full, a failing peer can take the slot of a peer that is cut off. To do so, its
-    /// average failure rate must exceed that of the cut-off peer by this margin: 0 to 1, default 0.2. Key
-    /// <c>margin</c>.
+    /// average failure rate must exceed that of the cut-off peer by this margin. Key <c>margin</c>.
     /// </summary>
     public double? Margin { get; set; }
 
     /// <summary>
     /// How long members must be silent before this node suspects that it is cut off itself. The suspicion arises only
-    /// if the members that still answer cannot form a quorum. Range: 1 ms to 1 day, default 2 s. Key
-    /// <c>local-isolation-window</c>.
+    /// if the members that still answer cannot form a quorum. Key <c>local-isolation-window</c>.
     /// </summary>
     public TimeSpan? LocalIsolationWindow { get; set; }
 
     /// <summary>
     /// How long the failure record of a removed peer is kept, so that a peer cannot clear its record by leaving and
-    /// rejoining: 1 ms to 1 day, default 10 minutes. Key <c>retain-record</c>.
+    /// rejoining. Key <c>retain-record</c>.
     /// </summary>
     public TimeSpan? RetainRecord { get; set; }
 
     /// <summary>
-    /// How many non-members may be added as peers on first use, if members are declared: 0 to 1,000,000, default 0
-    /// (non-members are refused). Key <c>max-unknown-peers</c>.
+    /// How many non-members may be added as peers on first use, if members are declared. Key <c>max-unknown-peers</c>.
     /// </summary>
     public int? MaxUnknownPeers { get; set; }
 
     /// <summary>
-    /// Whether this node may be missing from <c>Members</c>. It is then a learner, which has no vote. Default false.
-    /// Key <c>learner</c>.
+    /// Whether this node may be missing from <c>Members</c>. It is then a learner, which has no vote. Key
+    /// <c>learner</c>.
     /// </summary>
     public bool? Learner { get; set; }
 

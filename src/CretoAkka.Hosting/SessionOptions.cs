@@ -6,70 +6,60 @@ namespace CretoAkka.Hosting;
 public sealed class SessionOptions
 {
     /// <summary>
-    /// Whether messages to peers are sent in sessions, which number and acknowledge them: default true. Key
-    /// <c>enabled</c>.
+    /// Whether messages to peers are sent in sessions, which number and acknowledge them. Key <c>enabled</c>.
     /// </summary>
     public bool? Enabled { get; set; }
 
     /// <summary>How much may be sent but not yet acknowledged. Section <c>window</c>.</summary>
     public SessionWindowOptions Window { get; } = new();
 
-    /// <summary>
-    /// The maximum size of one message, in bytes: 1 KiB to 1 GiB, default 16 MiB. Key <c>max-message-size</c>.
-    /// </summary>
+    /// <summary>The maximum size of one message, in bytes. Key <c>max-message-size</c>.</summary>
     public long? MaxMessageSize { get; set; }
 
-    /// <summary>
-    /// The lower limit of the timeout for an acknowledgement: 1 ms to 1 day, default 500 ms. Key <c>min-timeout</c>.
-    /// </summary>
+    /// <summary>The lower limit of the timeout for an acknowledgement. Key <c>min-timeout</c>.</summary>
     public TimeSpan? MinTimeout { get; set; }
 
-    /// <summary>How often an idle session is checked: 1 ms to 1 day, default 1 s. Key <c>keep-alive</c>.</summary>
+    /// <summary>How often an idle session is checked. Key <c>keep-alive</c>.</summary>
     public TimeSpan? KeepAlive { get; set; }
 
     /// <summary>
-    /// The first interval between pings to a peer whose circuit is open: default 1 s. It doubles with each failed
-    /// probe, up to five times this value while the peer is silent. Key <c>probe-interval</c>.
+    /// The first interval between pings to a peer whose circuit is open. It doubles with each failed probe, up to five
+    /// times this value while the peer is silent. Key <c>probe-interval</c>.
     /// </summary>
     public TimeSpan? ProbeInterval { get; set; }
 
-    /// <summary>
-    /// When a message is acknowledged: default <see cref="SessionAcknowledgement.HandedOver"/>. Key <c>ack</c>.
-    /// </summary>
+    /// <summary>When a message is acknowledged. Key <c>ack</c>.</summary>
     public SessionAcknowledgement? Ack { get; set; }
 
     /// <summary>
-    /// How long a stopping node waits for its queues and mailboxes to empty: 0 (no wait) to 1 day, default 5 s. Key
-    /// <c>flush-timeout</c>.
+    /// How long a stopping node waits for its queues and mailboxes to empty. Key <c>flush-timeout</c>.
     /// </summary>
     public TimeSpan? FlushTimeout { get; set; }
 
     /// <summary>
-    /// How long a target actor may leave waiting messages unprocessed before its senders' circuits open: default 10 s.
-    /// Zero turns the check off, and also stops a full mailbox from slowing the senders. Key <c>stuck-timeout</c>.
+    /// How long a target actor may leave waiting messages unprocessed before its senders' circuits open. Zero turns the
+    /// check off, and also stops a full mailbox from slowing the senders. Key <c>stuck-timeout</c>.
     /// </summary>
     public TimeSpan? StuckTimeout { get; set; }
 
-    /// <summary>
-    /// Whether messages travel through another member while a direct link fails: default false. Key <c>detours</c>.
-    /// </summary>
+    /// <summary>Whether messages travel through another member while a direct link fails. Key <c>detours</c>.</summary>
     public bool? Detours { get; set; }
 
     /// <summary>
-    /// How long to wait for a target actor, a confirmation, or the next MiB of a large message: 1 ms to 1 day, by
-    /// default 30 s or the open period if that is longer. Key <c>delivery-timeout</c>.
+    /// How long to wait for a target actor, a confirmation, or the next MiB of a large message. Key
+    /// <c>delivery-timeout</c>.
     /// </summary>
     public TimeSpan? DeliveryTimeout { get; set; }
 
     /// <summary>
-    /// Assemblies and types that need no serializer, in addition to the application's records: at most 64 names, the
-    /// same on every node. An empty list keeps the value from the HOCON settings. Key <c>messages</c>.
+    /// Assemblies and types that need no serializer, in addition to the application's records. An empty list keeps the
+    /// value from the HOCON settings. Key <c>messages</c>.
     /// </summary>
     public IList<string> Messages { get; } = [];
 
     /// <summary>
-    /// Whether sessions accept every message type that Akka.Remote accepts: default false. If true, a peer can make
-    /// this node instantiate any type. Key <c>trusted-peers</c>.
+    /// Whether sessions accept every message type that Akka.Remote accepts. If true, a peer can make this node
+    /// instantiate any type. Key <c>trusted-peers</c>.
     /// </summary>
     public bool? TrustedPeers { get; set; }
 
@@ -96,23 +86,21 @@ public enum SessionAcknowledgement
 /// </summary>
 public sealed class SessionFailureRateOptions
 {
-    /// <summary>
-    /// Whether a high failure rate of the session opens the circuit: default true. Key <c>enabled</c>.
-    /// </summary>
+    /// <summary>Whether a high failure rate of the session opens the circuit. Key <c>enabled</c>.</summary>
     public bool? Enabled { get; set; }
 
-    /// <summary>The share of failures that opens the circuit: above 0 to 1, default 0.5. Key <c>rate</c>.</summary>
+    /// <summary>The share of failures that opens the circuit. Key <c>rate</c>.</summary>
     public double? Rate { get; set; }
 
     /// <summary>
-    /// How many successes and failures must be recorded before the failure rate can open the circuit: 1 to 512, default
-    /// 20. Key <c>min-outcomes</c>.
+    /// How many successes and failures must be recorded before the failure rate can open the circuit. Key
+    /// <c>min-outcomes</c>.
     /// </summary>
     public int? MinOutcomes { get; set; }
 
     /// <summary>
-    /// The period over which the failure rate is calculated: 1 ms to 1 day, default 30 s. Only the latest 512 outcomes
-    /// in that period count. Key <c>window</c>.
+    /// The period over which the failure rate is calculated. Only the latest 512 outcomes in that period count. Key
+    /// <c>window</c>.
     /// </summary>
     public TimeSpan? Window { get; set; }
 }
@@ -123,21 +111,16 @@ public sealed class SessionFailureRateOptions
 /// </summary>
 public sealed class SessionWindowOptions
 {
-    /// <summary>
-    /// The maximum number of unacknowledged messages to one peer: 1 to 65,536, default 2,048. Key <c>messages</c>.
-    /// </summary>
+    /// <summary>The maximum number of unacknowledged messages to one peer. Key <c>messages</c>.</summary>
     public int? Messages { get; set; }
 
-    /// <summary>
-    /// The initial limit on the unacknowledged bytes sent to one peer: 1 KiB to 64 MiB, default 128 KiB. Key
-    /// <c>bytes</c>.
-    /// </summary>
+    /// <summary>The initial limit on the unacknowledged bytes sent to one peer. Key <c>bytes</c>.</summary>
     public long? Bytes { get; set; }
 
     /// <summary>
-    /// The maximum size to which the window grows with the link's bandwidth and round-trip time: up to 64 MiB. With the
-    /// default, 0, the window grows to 16 MiB, unless <see cref="Bytes"/> was changed from its default; the window then
-    /// keeps that fixed size. Key <c>max-bytes</c>.
+    /// The maximum size to which the window grows with the link's bandwidth and round-trip time. With the default, 0,
+    /// the window grows to 16 MiB, unless <see cref="Bytes"/> was changed from its default; the window then keeps that
+    /// fixed size. Key <c>max-bytes</c>.
     /// </summary>
     public long? MaxBytes { get; set; }
 }

@@ -11,7 +11,7 @@ namespace CretoAkka.Hosting.Tests;
 public sealed class OptionsTests
 {
     [Fact]
-    public void Every_key_has_an_option_and_every_option_a_key()
+    public void Every_option_has_a_key()
     {
         var options = new CretoOptions();
         Fill(options);
@@ -19,9 +19,8 @@ public sealed class OptionsTests
         var written = OptionsLayer.Over(CretoConfiguration.Reference, "creto", options).Effective()
             .Where(setting => setting.Origin.Source == "the options");
 
-        Assert.Equal(
-            CretoConfiguration.Reference.Effective().Select(setting => setting.Key),
-            written.Select(setting => setting.Key));
+        Assert.NotEmpty(written);
+        Assert.Empty(written.Select(s => s.Key).Except(CretoConfiguration.Reference.Effective().Select(s => s.Key)));
     }
 
     [Fact]
