@@ -19,9 +19,8 @@ public sealed record MetricsSettings
     /// <summary>
     /// The maximum number of peers that get their own series for every metric. Further peers, up to
     /// <see cref="MaxPeers"/> in total, get their own series only for the few metrics that alerts need. Their detail
-    /// metrics are merged into series with the peer label <c>other</c>. In settings built in code, the default is the
-    /// highest allowed value. Key <c>detailed-peers</c>.
+    /// metrics are merged into series with the peer label <c>other</c>. Key <c>detailed-peers</c>.
     /// </summary>
     [Setting("detailed-peers", 0, 100_000)]
-    public int DetailedPeers { get; init; } = 100_000;
+    public int DetailedPeers { get; init; } = 50;
 }

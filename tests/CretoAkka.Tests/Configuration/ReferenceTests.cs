@@ -1,6 +1,9 @@
 using System.Globalization;
+using System.Reflection;
+using System.Runtime.CompilerServices;
 using CretoAkka.Configuration;
 using CretoAkka.Configuration.Keys;
+using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Latency;
 
@@ -184,6 +187,10 @@ public sealed class ReferenceTests
     }
 
     [Fact]
+    public void A_setting_that_code_may_leave_out_has_the_default_of_the_reference() =>
+        Assert.Empty(OtherDefaults(CretoSettings.Reference));
+
+    [Fact]
     public void Sessions_are_on_with_their_window_and_their_own_trip_rule()
     {
         var settings = CretoSettings.Reference;
@@ -204,6 +211,26 @@ public sealed class ReferenceTests
         Assert.Equal(Texts.Read(Text), Texts.Read(Text));
         Assert.Equal(Texts.Read(Text).GetHashCode(), Texts.Read(Text).GetHashCode());
         Assert.NotEqual(Texts.Read(Text), Texts.Read(Text + "\ncreto.circuit-breaker.peers.a.timeout = 6s"));
+    }
+
+    private static IEnumerable<string> OtherDefaults(object read)
+    {
+        var built = read.GetType().GetConstructor([])?.Invoke([]);
+        foreach (var property in read.GetType().GetProperties())
+        {
+            var value = property.GetValue(read);
+            if (property.IsDefined(typeof(SectionAttribute)) && value is not null)
+            {
+                foreach (var inner in OtherDefaults(value))
+                    yield return inner;
+            }
+            else if (built is not null && property.IsDefined(typeof(SettingAttribute))
+                && value is not System.Collections.ICollection { Count: 0 }
+                && !property.IsDefined(typeof(RequiredMemberAttribute)) && !Equals(property.GetValue(built), value))
+            {
+                yield return $"{property.Name} is {property.GetValue(built)} in code, but {value} in reference.conf";
+            }
+        }
     }
 
     private static string CommentAbove(int line)
