@@ -18,8 +18,11 @@ internal sealed class PeerSeries(MeteredPeers peers, MetricTable<PeerFacts> tabl
         {
             if (_isRemoved)
                 return;
-            Remove(static peer => peer.IsRemoved); // First, so that a peer that is back starts at 0.
-            Add([.. peers.All().Where(peer => !_series.ContainsKey(peer))]);
+            // A peer that is back has the series of its predecessor, so those are removed before it gets its own. The
+            // list is read first, because every predecessor of a peer in the list is then marked as removed.
+            var current = peers.All();
+            Remove(static peer => peer.IsRemoved);
+            Add([.. current.Where(peer => !peer.IsRemoved && !_series.ContainsKey(peer))]);
             foreach (var (peer, values) in peers.Read(_lines))
                 Publish(_series.GetValueOrDefault(peer).Lines ?? [], values);
         }

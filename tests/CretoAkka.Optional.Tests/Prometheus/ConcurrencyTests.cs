@@ -50,6 +50,26 @@ public sealed class ConcurrencyTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
+    public async Task A_peer_that_is_added_again_during_a_scrape_keeps_its_series()
+    {
+        using var world = new World(detailedPeers: 0);
+        var peers = Enumerable.Range(0, 50).Select(number => (PeerId)$"p{number}").ToList();
+        for (var round = 0; round < 300; round++)
+        {
+            peers.ForEach(peer => world.Add(peer));
+            var scrape = Task.Run(world.Scrape);
+            Thread.SpinWait(round * 50); // The rounds meet the scrape at different points.
+            world.Add("returns");
+            await scrape;
+
+            var states = (await world.Samples())
+                .Count(l => l.StartsWith("circuit_breaker_state{", StringComparison.Ordinal));
+            Assert.Equal(peers.Count + 1, states);
+        }
+    }
+
+    [Fact]
     public async Task Scrapes_at_once_do_not_count_twice()
     {
         using var world = new World(maxPeers: 1);
