@@ -307,7 +307,8 @@ public sealed class CretoConfiguration
 
     private CretoConfiguration With(ObjectExpression layer) => new(_layers.Add(layer), _environment);
 
-    private ObjectNode Section() => Resolver().Resolve(CretoKeys.Root) switch
+    /// <summary>Returns the section <c>creto</c>.</summary>
+    internal ObjectNode Section() => Resolver().Resolve(CretoKeys.Root) switch
     {
         null => ObjectNode.Empty,
         ObjectNode section => section,

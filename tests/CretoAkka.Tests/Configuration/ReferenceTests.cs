@@ -190,6 +190,16 @@ public sealed class ReferenceTests
     public void A_setting_that_code_may_leave_out_has_the_default_of_the_reference() =>
         Assert.Empty(OtherDefaults(CretoSettings.Reference));
 
+    [Theory]
+    [InlineData("circuit-breaker.failure-rate", "enabled = on")]
+    [InlineData("circuit-breaker.adaptive-timeout", "enabled = on")]
+    [InlineData("circuit-breaker", "timeout = 5s")]
+    [InlineData("session", "detours = on")]
+    [InlineData("memory", "directory = circuits")]
+    public void A_section_that_replaces_a_value_keeps_the_defaults_of_its_other_keys(string section, string setting) =>
+        Assert.Equal(
+            Texts.Read($"creto.{section}.{setting}"), Texts.Read($"creto.{section} = on\ncreto.{section}.{setting}"));
+
     [Fact]
     public void Sessions_are_on_with_their_window_and_their_own_trip_rule()
     {

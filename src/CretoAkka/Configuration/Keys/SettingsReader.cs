@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using CretoAkka.Configuration.Hocon;
-using CretoAkka.Configuration.Values;
 
 namespace CretoAkka.Configuration.Keys;
 
@@ -10,6 +9,10 @@ namespace CretoAkka.Configuration.Keys;
 /// </summary>
 internal sealed class SettingsReader
 {
+    // In HOCON, a section that replaces a plain value also hides the reference's section below that value.
+    private static readonly SettingValues Defaults = new SectionReader(CretoKeys.OfNode, CretoKeys.Root, new())
+        .Read(CretoConfiguration.Reference.WithEnvironment(_ => null).Section(), SettingValues.None);
+
     private readonly ProblemList _problems = new();
     private readonly SettingValues _node;
     private readonly Dictionary<PeerId, SettingValues> _peers = [];
@@ -19,7 +22,7 @@ internal sealed class SettingsReader
     /// <param name="root">The full key of the section, for error messages.</param>
     public SettingsReader(ObjectNode section, string root = CretoKeys.Root)
     {
-        _node = new SectionReader(CretoKeys.OfNode, root, _problems).Read(section, SettingValues.None);
+        _node = new SectionReader(CretoKeys.OfNode, root, _problems).Read(section, Defaults);
         foreach (var (name, key, node) in Named(section, root, CretoKeys.PeerSections, "a section for each peer"))
             ReadPeer(name, key, node);
         foreach (var (name, key, node) in Named(section, root, CretoKeys.Members, "a weight for each member"))
