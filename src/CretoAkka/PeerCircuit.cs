@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using Akka.Actor;
 using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
-using CretoAkka.Gates.CallRules;
 using CretoAkka.Latency;
 
 namespace CretoAkka;

@@ -1,8 +1,5 @@
 using System.Runtime.CompilerServices;
-using Akka.Actor;
-using CretoAkka.AkkaInternals;
 using CretoAkka.Calls;
-using CretoAkka.Gates;
 using CretoAkka.Gates.CallRules;
 using CretoAkka.Latency;
 

@@ -1,10 +1,6 @@
 using System.Reflection;
-using Akka.Actor;
-using CretoAkka.Circuits;
 using CretoAkka.Payloads;
 using CretoAkka.Peers;
-using CretoAkka.Sessions;
-using CretoAkka.Transports;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka;

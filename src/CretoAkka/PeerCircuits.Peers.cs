@@ -3,11 +3,9 @@ using CretoAkka.Calls;
 using CretoAkka.Circuits;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
-using CretoAkka.Gates.CallRules;
 using CretoAkka.Latency;
 using CretoAkka.Peers;
 using CretoAkka.Sessions;
-using CretoAkka.Transports;
 
 namespace CretoAkka;
 

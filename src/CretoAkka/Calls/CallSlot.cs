@@ -1,8 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Runtime.CompilerServices;
 using System.Threading.Tasks.Sources;
-using Akka.Event;
-using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
 using CretoAkka.Gates.CallRules;

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Akka.Event;
 using CretoAkka.Configuration;
 using CretoAkka.Core;

@@ -1,6 +1,4 @@
 using Akka.Actor;
-using Akka.Configuration;
-using Akka.Configuration.Hocon;
 using CretoAkka.AkkaInternals;
 
 namespace CretoAkka.Configuration;

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
@@ -51,6 +52,7 @@ public sealed class FixedTimeoutTests : CallingNode
     }
 
     [Fact]
+    [SuppressMessage("Reliability", "CA2012", Justification = "The test inspects the calls without awaiting them.")]
     public void Probes_may_take_nearly_an_hour_if_the_call_timeout_allows_it()
     {
         Start($"{Setting} = 1h", nodes: "a");

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using CretoAkka.Calls;
 using CretoAkka.Delivery.Tests.Support;
 
@@ -34,6 +35,7 @@ public sealed class OperationEndTests : CallingNode
     [Theory]
     [InlineData(Token.RegisteredEarlier, null, 15)]
     [InlineData(Token.RegisteredEarlier, 1, 6)]
+    [SuppressMessage("Reliability", "CA2012", Justification = "The test inspects the calls without awaiting them.")]
     public void The_log_warns_once_when_operations_have_ignored_their_tokens_for_five_seconds(
         Token use, int? cancelAfter, int warnsAfter)
     {

@@ -278,6 +278,7 @@ public sealed class AdviceTests() : CodecTest("""
         var codec = new PayloadCodec(Node, 100_000, MessageTable.Empty.With(Known));
         while (!codec.TryWrite(message, isPlain: false, out _, out var refusal))
         {
+            Assert.NotNull(refusal);
             var named = Array.FindAll(candidates, type => RegistrationsIn(refusal).Contains(TypeNames.Of(type)));
             Assert.True(named.Length > 0, refusal);
             candidates = [.. candidates.Except(named)];

@@ -1,7 +1,6 @@
 using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
-using CretoAkka.Gates.CallRules;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Circuits;

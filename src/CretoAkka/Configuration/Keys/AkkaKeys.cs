@@ -1,9 +1,6 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using System.Reflection;
 using Akka.Actor;
-using Akka.Configuration.Hocon;
-using Akka.Event;
 using Akka.Remote;
 using CretoAkka.Configuration.Hocon;
 using CretoAkka.Configuration.Values;

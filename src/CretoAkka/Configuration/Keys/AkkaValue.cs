@@ -3,7 +3,6 @@ using System.Globalization;
 using Akka.Configuration.Hocon;
 using Akka.Event;
 using CretoAkka.Configuration.Hocon;
-using CretoAkka.Configuration.Values;
 
 namespace CretoAkka.Configuration.Keys;
 

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Event;
 using static CretoAkka.Sessions.ChannelProtocol;
@@ -5,7 +6,8 @@ using static CretoAkka.Sessions.ChannelProtocol;
 namespace CretoAkka.Channels;
 
 /// <summary>Wakes a circuit's actor for its next flush, and at its next deadline. Used only by that actor.</summary>
-internal sealed class ChannelScheduler(IActorContext context, SendQueue queue, Action flushAck) : IDisposable
+[SuppressMessage("Design", "CA1001", Justification = "It outlives its actor, which calls CancelTimer when it stops.")]
+internal sealed class ChannelScheduler(IActorContext context, SendQueue queue, Action flushAck)
 {
     private WakeUp? _timer;
 
@@ -35,7 +37,7 @@ internal sealed class ChannelScheduler(IActorContext context, SendQueue queue, A
             _timer?.Reset();
     }
 
-    public void Dispose()
+    public void CancelTimer()
     {
         _timer?.Dispose();
         _timer = null;

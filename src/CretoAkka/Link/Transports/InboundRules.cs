@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Text;
 using Akka.Actor;
 using Akka.Event;

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Akka.Event;
 using Level = Serilog.Events.LogEventLevel;
 

@@ -1,7 +1,5 @@
 using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
-using CretoAkka.Metrics;
-using CretoAkka.Tests.Support;
 using CretoAkka.Tests.Support.Virtual;
 using static CretoAkka.Circuits.CircuitProtocol;
 

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
-using CretoAkka.Metrics;
 using CretoAkka.Tests.Support;
 using static CretoAkka.Circuits.CircuitProtocol;
 

@@ -1,5 +1,4 @@
 using CretoAkka.Core.Circuits;
-using CretoAkka.Gates;
 using CretoAkka.Peers;
 
 namespace CretoAkka.Tests.Peers;

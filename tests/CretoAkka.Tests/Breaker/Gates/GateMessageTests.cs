@@ -1,5 +1,4 @@
 using CretoAkka.Core.Queues;
-using CretoAkka.Gates;
 using CretoAkka.Metrics;
 using CretoAkka.Tests.Support;
 

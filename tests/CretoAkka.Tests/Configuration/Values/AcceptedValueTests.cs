@@ -1,5 +1,4 @@
 using System.Globalization;
-using CretoAkka.Configuration;
 using CretoAkka.Node.Commands;
 
 namespace CretoAkka.Tests.Configuration.Values;
