@@ -4,6 +4,7 @@ using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
 using CretoAkka.Quorums;
 using CretoAkka.Sessions;
+using CretoAkka.Tests.Support.Virtual;
 using static CretoAkka.Circuits.CircuitProtocol;
 using static CretoAkka.Sessions.SessionProtocol;
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using CretoAkka.Sessions;
+using CretoAkka.Tests.Support.Virtual;
 using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Restarts;

@@ -1,7 +1,8 @@
 using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Gates;
 
-namespace CretoAkka.Gates;
+namespace CretoAkka.Tests.Support;
 
 /// <summary>Makes a call at a gate, without a slot.</summary>
 internal static class GateCalls

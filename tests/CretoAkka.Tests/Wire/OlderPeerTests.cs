@@ -2,6 +2,7 @@ using Akka.Actor;
 using CretoAkka.Payloads;
 using CretoAkka.Sessions;
 using CretoAkka.Tests.Detours;
+using CretoAkka.Tests.Support.Virtual;
 using CretoAkka.Wire;
 using static CretoAkka.Circuits.CircuitProtocol;
 using static CretoAkka.Sessions.SessionProtocol;

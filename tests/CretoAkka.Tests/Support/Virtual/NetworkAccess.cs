@@ -1,7 +1,7 @@
 using Akka.Actor;
 using CretoAkka.Sessions;
 
-namespace CretoAkka.Testing;
+namespace CretoAkka.Tests.Support.Virtual;
 
 /// <summary>Reads the log of a virtual network, and delivers messages that no node sent.</summary>
 internal static class NetworkAccess
