@@ -3,8 +3,8 @@ namespace CretoAkka.Repository.Tests.Documents;
 public sealed class ShownOutputTests
 {
     [Theory]
-    [InlineData("README.md", 0)]
     [InlineData("README.md", 1)]
+    [InlineData("README.md", 2)]
     [InlineData("docs/calls.md", 0)]
     public async Task A_program_of_a_page_prints_the_lines_that_the_page_shows(string page, int index)
     {
