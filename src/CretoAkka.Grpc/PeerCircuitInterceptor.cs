@@ -31,6 +31,10 @@ namespace CretoAkka.Grpc;
 /// A call with <c>WaitForReady</c> is refused only by <c>max-concurrent-calls</c>, or if its peer is forced open or
 /// quarantined. Give such a call a deadline.
 /// </para>
+/// <para>
+/// The HTTP handler cannot replace this interceptor. A gRPC channel connects outside its HTTP handlers, so the handler
+/// would not see a dead peer. The handler also cannot tell a stream from a unary call.
+/// </para>
 /// </remarks>
 /// <example>
 /// <code>

@@ -23,6 +23,12 @@ namespace CretoAkka.Http;
 /// Requests pass without a circuit before the circuits exist, after the actor system has terminated, and if their peer
 /// does not fit into <c>max-peers</c>. An error of a host to which the peer redirects does not count against the peer.
 /// </para>
+/// <para>
+/// A body that is cut off is no failure if it is a <c>text/event-stream</c>, or still delivered data after its first
+/// second. A timeout or status 408 is no failure if the request has mostly waited for its own body. If a handler of
+/// yours follows this one, only a <c>StreamContent</c> is measured in that way. A <c>Retry-After</c> of more than 10 s
+/// prevents early probes.
+/// </para>
 /// </remarks>
 /// <example>
 /// <code>

@@ -32,6 +32,12 @@ namespace CretoAkka.Sockets;
 /// host with the most loses its oldest. A closing connection sends its remaining frames for up to
 /// <c>akka.remote.flush-wait-on-shutdown</c>.
 /// </para>
+/// <para>
+/// Like DotNetty, the transport does not limit the established connections, so allow the process at least 1,024 open
+/// files. Put the chain into a PKCS #12 file too, or the start may wait for .NET to download the issuer. The
+/// certificate of a <c>DotNettySslSetup</c> is renewed only through a <c>TlsCertificateSource</c>, and needs its
+/// intermediates in <c>authority-file</c>.
+/// </para>
 /// </remarks>
 [SuppressMessage("Design", "CA1001", Justification = "Akka calls Shutdown, and the token source has no timer.")]
 public sealed class SocketTransport : Transport

@@ -32,7 +32,7 @@ internal sealed class StallWatch(
         }
     }
 
-    // The trial sends no byte, like the probe of a load balancer.
+    // The trial sends no byte, like the probe of a load balancer. A peer on DotNetty with TLS logs it as malicious.
     private async Task<bool> ConnectsAsync(Address peer, CancellationToken ended)
     {
         using var deadline = new CancellationTokenSource(settings.ConnectionTimeout, time);

@@ -106,6 +106,10 @@ public sealed class VirtualCircuits
     /// <summary>
     /// Advances the virtual time in steps of 50 ms. After each step, waits until all messages are handled.
     /// </summary>
+    /// <remarks>
+    /// The actors need those waits to set their next timers. Call this method before you expect an effect of a timer,
+    /// such as a queued message from a circuit that has closed, or a recorded latency in the statistics.
+    /// </remarks>
     /// <param name="span">How much virtual time passes.</param>
     /// <exception cref="CircuitAssertionException">An actor did not answer within 20 s of real time.</exception>
     public void Pass(TimeSpan span)

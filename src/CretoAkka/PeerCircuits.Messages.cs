@@ -60,7 +60,10 @@ public sealed partial class PeerCircuits
     /// </param>
     /// <param name="cancellationToken">Cancels the wait for room in the queue. The message is then not sent.</param>
     /// <exception cref="ArgumentNullException">The message is null.</exception>
-    /// <exception cref="MessageRefusedException">The message cannot be sent, or the peer was removed.</exception>
+    /// <exception cref="MessageRefusedException">
+    /// The message cannot be sent, or the peer was removed. Or the call waits for a stuck target; the messages that
+    /// are already queued then stay.
+    /// </exception>
     /// <exception cref="TimeoutException">
     /// The queue had no room before the message expired, or the peer has acknowledged nothing of the message's class
     /// for <c>max-queue-time</c>. Or an earlier message of this method reached that limit while the call waited.
@@ -115,6 +118,10 @@ public sealed partial class PeerCircuits
     /// messages of these instances end as superseded, in the queues of all peers. Messages of these instances that are
     /// sent later are not affected. Messages that have already left this node are not recalled.
     /// </summary>
+    /// <remarks>
+    /// Call it at each checkpoint. The event <c>PeerRecovered</c> comes too late, because the queue has begun to drain
+    /// by then.
+    /// </remarks>
     /// <param name="lane">
     /// The lane: see <see cref="MessageTraits.Lane"/>. Each peer's queue tracks only the first 1,000 lanes that it
     /// sees. Watermarks for other lanes are ignored, and the log warns once.
@@ -162,6 +169,11 @@ public sealed partial class PeerCircuits
     /// A class without state that has a static <c>Instance</c> arrives as the receiver's singleton. An
     /// <c>ImmutableArray</c> that the sender's version of a message lacks is <c>default</c>. A serializer does not
     /// apply to a list of its messages, so send Protobuf messages one by one, or inside another Protobuf message.
+    /// </para>
+    /// <para>
+    /// A field with <c>[JsonIgnore]</c>, a private or get-only <c>Lazy&lt;T&gt;</c>, and a private mutable field that
+    /// Akka's serializer would leave out are taken for caches, and are not sent. Comparers are not sent either, so a
+    /// sorted collection must have the default comparer.
     /// </para>
     /// </remarks>
     /// <param name="assembly">The assembly that declares the records.</param>
@@ -251,6 +263,7 @@ public sealed partial class PeerCircuits
     public bool Disconnect(PeerId peer, IPeerConnection connection) => Parts.Connections.Disconnect(peer, connection);
 
     /// <summary>Handles a frame that came from a peer over a connection of the application. Thread-safe.</summary>
+    /// <remarks>Without an authenticator, a frame has no checksum, so not all damage is noticed.</remarks>
     /// <param name="peer">The peer at the other end of the connection.</param>
     /// <param name="frame">The frame, exactly as the peer passed it to its <see cref="IPeerConnection"/>.</param>
     /// <returns>

@@ -35,7 +35,8 @@ public sealed partial class PeerCircuits
     /// <summary>Changes the address of a known peer.</summary>
     /// <remarks>
     /// A peer that has answered under its own name gets no messages while another name answers at its address. This
-    /// method forgets the earlier answer, even if the address stays the same.
+    /// method forgets the earlier answer, even if the address stays the same. Call it when a peer moves, because even a
+    /// reply through <c>Sender</c> goes to the address that was added. Waiting messages go to the new address.
     /// </remarks>
     /// <param name="peer">The name of the peer.</param>
     /// <param name="address">The full path of the actor that receives the peer's messages.</param>
@@ -51,7 +52,8 @@ public sealed partial class PeerCircuits
     /// </summary>
     /// <remarks>
     /// If the actor has stopped, messages wait until the peer gets a new actor, and are then delivered in order. The
-    /// messages are never serialized, so their size is taken from <see cref="MessageTraits.Size"/>.
+    /// messages are never serialized, so their size is taken from <see cref="MessageTraits.Size"/>. They never come in
+    /// a <c>Delivery</c>, and have no proven sender.
     /// </remarks>
     /// <param name="peer">The name of the peer.</param>
     /// <param name="target">The actor that receives the peer's messages.</param>
@@ -179,6 +181,10 @@ public sealed partial class PeerCircuits
     /// Opens a circuit and keeps it open, whatever the peer does. Calls are refused; messages wait or are sent at a
     /// limited rate.
     /// </summary>
+    /// <remarks>
+    /// Opening the circuit begins <c>fallback.grace-period</c>, after which the queue drops the messages beyond
+    /// <c>fallback.max-queue-size</c>. So do not force a circuit open long before its peer restarts.
+    /// </remarks>
     /// <param name="peer">The peer to isolate. It is added if it is unknown.</param>
     /// <param name="duration">
     /// How long the circuit stays open before it becomes half-open. Must be longer than zero. If null, the circuit
@@ -247,6 +253,10 @@ public sealed partial class PeerCircuits
     }
 
     /// <summary>Reports that the peer failed, for work that had no permit.</summary>
+    /// <remarks>
+    /// If the peer has a session, pings can close the circuit again within seconds. To keep away from a peer that
+    /// answers but does wrong work, use permits instead.
+    /// </remarks>
     /// <param name="peer">The peer. It is added if it is unknown.</param>
     /// <param name="age">How long ago the failed work began. Null means just now.</param>
     /// <param name="cause">The kind of failure.</param>

@@ -79,7 +79,8 @@ internal sealed class ControlEndpoints
             context.Response.Body, reply, DashboardJson.Default.ActReplyJson, context.RequestAborted);
     }
 
-    // A deadline that cannot be read counts as passed.
+    // The optional header Creto-Deadline holds a time on this node's clock. It keeps a node that hangs from running old
+    // commands when it resumes. A deadline that cannot be read counts as passed.
     private static ControlCommands CommandsOf(HttpContext context, CircuitSource source) => new(
         source,
         context.Connection.RemoteIpAddress?.ToString() ?? "unknown",

@@ -49,7 +49,9 @@ public record CallOptions
     /// failure.
     /// </summary>
     /// <remarks>
-    /// Not called if the caller has cancelled the call: see <see cref="CancellationFailsAfter"/>.
+    /// Not called if the caller has cancelled the call: see <see cref="CancellationFailsAfter"/>. Classify an answer
+    /// such as "not found" as a success. If most calls are neutral, rare failures seem to come in a row, and open the
+    /// circuit.
     /// </remarks>
     public Func<Exception, Outcome>? ClassifyException { get; init; }
 

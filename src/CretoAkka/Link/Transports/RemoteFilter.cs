@@ -27,6 +27,10 @@ namespace CretoAkka.Sessions;
 /// deployment, remote death watch, and the output of Akka's general-purpose serializers, which instantiate any type
 /// that the bytes name.
 /// </para>
+/// <para>
+/// Akka numbers the temporary actors of <c>Ask</c>, so another node can guess one and answer a plain <c>Ask</c>. A node
+/// that watches an actor of this node repeats the refused message, and finally quarantines this node.
+/// </para>
 /// </remarks>
 public sealed class RemoteFilter : ITransportAdapterProvider
 {

@@ -1,6 +1,10 @@
 namespace CretoAkka.Gates.CallRules;
 
 /// <summary>Counts the operations that wait for one peer, for <c>max-concurrent-calls</c>. Thread-safe.</summary>
+/// <remarks>
+/// A place is free when its operation has ended or timed out. An operation that blocks its caller keeps the place until
+/// it returns.
+/// </remarks>
 internal sealed class CallLimit
 {
     // An episode of refusals ends when no call has been refused for this long.

@@ -6,7 +6,8 @@ namespace CretoAkka.Sessions.Outbound;
 /// </summary>
 /// <remarks>
 /// Each newcomer causes one check. Otherwise a process with a copy of the peer's settings would only have to wait until
-/// the real peer pauses.
+/// the real peer pauses. A connection outlives its process if the machine vanishes behind a sidecar, which keeps the
+/// connection open.
 /// </remarks>
 internal sealed class VanishedProcessWatch
 {
