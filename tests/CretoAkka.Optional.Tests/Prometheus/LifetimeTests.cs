@@ -6,6 +6,10 @@ namespace CretoAkka.Prometheus.Tests;
 public sealed class LifetimeTests
 {
     [Fact]
+    public void An_export_for_a_negative_number_of_peers_is_refused() =>
+        Assert.Throws<ArgumentException>("settings", () => new World(maxPeers: -1));
+
+    [Fact]
     [Trait("Rule", "names")]
     public async Task A_peer_that_leaves_takes_all_its_series_with_it_and_no_other()
     {
