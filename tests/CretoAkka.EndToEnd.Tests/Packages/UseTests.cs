@@ -141,7 +141,9 @@ public sealed class UseTests(PackageFeed feed)
         var folder = feed.NewFolder(name);
         await Command.DotNetAsync(folder, "new", "console", "--no-restore");
         using var ports = new NodeFiles();
-        var program = Pages.FencesIn("csharp").First(fence => fence.Page == "README.md").Text;
+        var program = Pages.FencesIn("csharp")
+            .First(fence => fence.Page == "README.md" && fence.Text.StartsWith("using ", StringComparison.Ordinal))
+            .Text;
         await File.WriteAllTextAsync(Path.Combine(folder, "Program.cs"), WithFreePorts(program, ports));
         return folder;
     }

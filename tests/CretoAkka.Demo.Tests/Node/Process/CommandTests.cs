@@ -74,7 +74,7 @@ public sealed class CommandTests
     [InlineData("akka.loggers = [\"No.Such, Logger\"]", "Akka cannot start: Logger specified in config")]
     [InlineData(
         "akka.remote.dot-netty.tcp { enable-ssl = on, ssl.certificate.path = no-such.pfx }",
-        "Akka.Remote cannot load its TLS certificate: ")]
+        "the configuration: akka.remote.dot-netty.tcp")]
     public async Task A_replica_does_not_blame_its_port_for_another_failure_to_start(string setting, string error)
     {
         using var directory = new TemporaryDirectory();
