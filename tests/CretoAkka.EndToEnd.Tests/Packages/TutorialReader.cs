@@ -8,6 +8,7 @@ namespace CretoAkka.EndToEnd.Tests.Packages;
 internal sealed class TutorialReader(PackageFeed feed) : IAsyncDisposable
 {
     private const string Page = "docs/tutorial.md";
+    private const int MaxTrials = 10;
 
     private readonly Queue<Fence> _fences = new(Pages.FencesOf(Page));
     private readonly Dictionary<string, ChildProcess> _nodes = [];
@@ -38,8 +39,23 @@ internal sealed class TutorialReader(PackageFeed feed) : IAsyncDisposable
         }
     }
 
-    /// <summary>Types a line of the page into node-1.</summary>
-    public Task TypeAsync(string line) => _nodes["node-1"].TypeAsync(Quoted(line));
+    /// <summary>Types a line of the page into node-1, once all running nodes can vote.</summary>
+    public async Task TypeAsync(string line)
+    {
+        // A proposal has 10 s, and on a busy machine a node needs longer to start. So other keys go first, until every
+        // node has logged a decision.
+        var first = _nodes["node-1"];
+        for (var key = 0; !_nodes.Values.All(node => node.HasSaid("Decided")); key++)
+        {
+            Assert.True(key < MaxTrials, first.AllOutput);
+            var seen = first.Lines.Count;
+            await first.TypeAsync($"trial-{key} value");
+            await first.ThatAsync(
+                () => first.HasSaid("No decision", seen) || _nodes.Values.All(node => node.HasSaid("Decided")),
+                "ends a trial");
+        }
+        await first.TypeAsync(Quoted(line));
+    }
 
     /// <summary>Waits until each of these nodes has printed the next block of output, in any order.</summary>
     public async Task SeesAsync(params string[] nodes)
