@@ -22,10 +22,6 @@ internal static class CretoTool
                     start.Environment["LOCALAPPDATA"] = home;
         });
 
-    /// <summary>Starts the tool through a shell that closes its standard input.</summary>
-    public static ChildProcess StartWithoutInput(params string[] arguments) =>
-        new("sh", ["-c", "exec dotnet \"$@\" <&-", "sh", Executable, .. arguments]);
-
     extension(ChildProcess tool)
     {
         /// <summary>The last line of standard output, as JSON.</summary>

@@ -9,11 +9,11 @@ namespace CretoAkka.Node.Demo;
 internal static class RunInput
 {
     /// <summary>Opens the file. Returns standard input for <c>-</c>, or null if no input was given.</summary>
-    /// <exception cref="IOException">The file cannot be read, or standard input is closed.</exception>
-    public static TextReader? Open(string? input, TextReader? standardInput) => input switch
+    /// <exception cref="IOException">The file cannot be read.</exception>
+    public static TextReader? Open(string? input, TextReader standardInput) => input switch
     {
         null => null,
-        "-" => standardInput ?? throw new IOException("--input -: standard input is closed."),
+        "-" => standardInput,
         _ => new StreamReader(input),
     };
 
