@@ -70,10 +70,13 @@ public abstract class DirectLaneTest : RemoteNetworkTest
     {
         for (var i = 0; i < count; i++)
         {
-            var number = Arrived.Count;
+            var (number, delivered) = (Arrived.Count, a.Circuits.GetMessages("b").Ledger.Delivered);
             a.Circuits.Send("b", Entry.Of(number));
+            // The ledger is published a little later, so at first it shows nothing pending.
             await Await.ThatAsync(
-                () => Arrived.Count > number && a.Circuits.GetMessages("b").Ledger.Pending == 0, "the entry arrives");
+                () => Arrived.Count > number
+                    && a.Circuits.GetMessages("b").Ledger is { Pending: 0 } now && now.Delivered > delivered,
+                "the entry arrives");
         }
     }
 
