@@ -50,6 +50,20 @@ public sealed class MeterSpec : CircuitTestKit
     }
 
     [Fact]
+    public async Task A_listener_that_throws_is_logged_once_and_does_not_change_the_result_of_AskQuorum()
+    {
+        var warnings = new RecordingRef(Sys);
+        Circuits.SetMembership(1, ["a"]);
+        Sys.EventStream.Subscribe(warnings, typeof(Akka.Event.Warning));
+        _listener.SetMeasurementEventCallback<double>((_, _, _, _) => throw new IOException("The listener is broken."));
+
+        for (var call = 0; call < 3; call++)
+            await Assert.ThrowsAsync<NoQuorumException>(() => Circuits.AskQuorum<int>("request"));
+
+        Assert.Single(warnings.Messages, line => $"{line}".Contains("listener of the meter", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void The_meter_has_every_series_of_the_catalogues_with_the_values_of_the_peer()
     {
         Circuits.AddPeer("a");

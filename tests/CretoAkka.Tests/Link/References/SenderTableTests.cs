@@ -40,6 +40,19 @@ public sealed class SenderTableTests : TestKit
     }
 
     [Fact]
+    public void A_table_that_is_cleared_no_longer_watches_its_senders()
+    {
+        var actor = Watch(Sys.ActorOf(Props.Empty)); // Akka ignores the Unwatch of an actor's only watcher.
+        TokenOf(actor);
+
+        _table.Clear();
+        Sys.Stop(actor);
+
+        ExpectTerminated(actor, TimeSpan.FromSeconds(20));
+        Assert.False(HasMessages);
+    }
+
+    [Fact]
     public async Task An_ask_is_forgotten_when_it_ends()
     {
         var ask = TestActor.Ask("question");
