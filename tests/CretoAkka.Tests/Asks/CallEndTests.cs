@@ -53,6 +53,7 @@ public sealed class CallEndTests : IDisposable
     public async Task A_call_ends_with_its_actor_system_and_a_later_call_fails_at_once()
     {
         var call = _circuits.AskQuorum(1, Hopeless);
+        await _circuits.AskQuorum(2, Patient); // Now a and b have answered, so their end cannot fail the first call.
 
         await _system.Terminate();
 
