@@ -25,7 +25,7 @@ internal static class PatchedSources
         """;
 
     private static readonly Dictionary<string, Lazy<CSharpCompilation>> Projects =
-        new[] { "CretoAkka.Core", "CretoAkka.Pbft", "CretoAkka", "CretoAkka.Simulation" }
+        new[] { "CretoAkka.Core", "CretoAkka.Sockets", "CretoAkka.Pbft", "CretoAkka", "CretoAkka.Simulation" }
             .ToDictionary(name => name, name => new Lazy<CSharpCompilation>(() => Compile(name)));
 
     /// <summary>Runs seeds with the bug, and returns the result of <c>Hunt.First</c>.</summary>
