@@ -116,6 +116,14 @@ public sealed class CodeBuiltSettingsTests
         Assert.Single(Assert.Throws<CretoConfigurationException>(all.Validate).Problems);
     }
 
+    [Fact]
+    public void The_settings_of_one_peer_are_refused_if_two_keys_contradict_each_other()
+    {
+        var wrong = WithAdaptive(Reference, a => a with { MinSamples = a.MaxSamples + 1 }).Default;
+
+        Assert.Contains("max-samples", Refusal(() => wrong.Validate()), StringComparison.Ordinal);
+    }
+
     private static string Refusal(Action act) => Assert.Throws<CretoConfigurationException>(act).Message;
 
     private static CretoSettings WithDefault(CretoSettings s, Func<PeerSettings, PeerSettings> change) =>

@@ -1,6 +1,8 @@
 using System.Diagnostics.Metrics;
+using System.Text;
 using CretoAkka.Diagnostics;
 using CretoAkka.Metrics;
+using CretoAkka.Prometheus;
 using CretoAkka.Quorums;
 using CretoAkka.Tests.Support;
 
@@ -61,6 +63,24 @@ public sealed class MeterSpec : CircuitTestKit
             await Assert.ThrowsAsync<NoQuorumException>(() => Circuits.AskQuorum<int>("request"));
 
         Assert.Single(warnings.Messages, line => $"{line}".Contains("listener of the meter", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task One_export_runs_beside_the_meter_and_gets_the_times_of_AskQuorum()
+    {
+        var registry = global::Prometheus.Metrics.NewCustomRegistry();
+        using var metrics = PrometheusCircuitMetrics.Create(registry, Circuits.Settings.Metrics);
+        Circuits.ExportTo(metrics);
+        Circuits.SetMembership(1, ["a"]);
+
+        await Assert.ThrowsAsync<NoQuorumException>(() => Circuits.AskQuorum<int>("request"));
+
+        using var scrape = new MemoryStream();
+        await registry.CollectAndExportAsTextAsync(scrape);
+        Assert.Contains(
+            "circuit_breaker_quorum_ask_duration_seconds_count{outcome=\"impossible\"} 1",
+            Encoding.UTF8.GetString(scrape.ToArray()), StringComparison.Ordinal);
+        Assert.Throws<InvalidOperationException>(() => Circuits.ExportTo(metrics));
     }
 
     [Fact]

@@ -43,6 +43,27 @@ public sealed class MeteredPeersTests
         Assert.Equal([("a", 2), ("b", 2)], Measure(Trips));
     }
 
+    [Fact]
+    public void Only_a_peer_with_details_frees_a_place_for_details()
+    {
+        Add("a", "b");
+
+        _peers.Remove("a");
+
+        Assert.Equal(["c"], Add("c"));
+    }
+
+    [Fact]
+    public void The_shared_series_stay_the_same_when_further_peers_join_them()
+    {
+        Add("a", "b", "c");
+        var shared = _peers.All()[^2..];
+
+        Add("d");
+
+        Assert.Equal(shared, _peers.All()[^2..]);
+    }
+
     private string[] Add(params string[] names) =>
         [.. names.Select(name => _peers.Add(name, static () => Facts).HasDetails ? name : "other")];
 
