@@ -44,7 +44,7 @@ public sealed class MeteredPeersTests
     }
 
     [Fact]
-    public void Only_a_peer_with_details_frees_a_place_for_details()
+    public void A_new_peer_gets_the_detailed_series_that_a_removed_peer_has_freed()
     {
         Add("a", "b");
 
