@@ -37,9 +37,9 @@ public sealed class TlsTests(Certificates certificates) : TransportTest(certific
         CompareAsync(certificate, ssl, refusal, dials: true);
 
     [Theory]
-    [InlineData(Driver.Sockets, false)]
-    [InlineData(Driver.DotNetty, true)]
-    public async Task A_peer_that_hangs_up_during_the_handshake_stops_only_a_node_on_dotnetty(Driver driver, bool stops)
+    [InlineData(Driver.Sockets)]
+    [InlineData(Driver.DotNetty)]
+    public async Task A_peer_that_hangs_up_during_the_handshake_stops_no_node(Driver driver)
     {
         using var peer = new TcpListener(IPAddress.Loopback, 0);
         peer.Start();
@@ -50,10 +50,8 @@ public sealed class TlsTests(Certificates certificates) : TransportTest(certific
             await accepted.ReceiveAsync(new byte[1]);
 
         Assert.False(await attempt);
-        if (stops)
-            await node.System.WhenTerminated.WaitAsync(Await.Limit);
-        else
-            Assert.True(await node.ReachesAsync(StartNode(driver, Tls()).Address));
+        Assert.True(await node.ReachesAsync(StartNode(driver, Tls()).Address));
+        Assert.False(node.System.WhenTerminated.IsCompleted);
     }
 
     [Fact]
