@@ -168,14 +168,6 @@ internal sealed class ClassQueue<TItem>(
     public bool IsExpired(Pending<TItem> message, TimeSpan now) =>
         message.DueAt <= now && (message.DueAt = DueAt(message)) <= now;
 
-    /// <summary>Gives a waiting message another form. It keeps its position, and its age.</summary>
-    public void Replace(Pending<TItem> message, TItem item, int bytes)
-    {
-        Count(message, isWaiting: false);
-        (message.Item, message.Bytes) = (item, bytes);
-        Count(message, isWaiting: true);
-    }
-
     /// <summary>Counts a message that was not accepted.</summary>
     public void Refuse() => _ledger = _ledger with { Refused = _ledger.Refused + 1 };
 

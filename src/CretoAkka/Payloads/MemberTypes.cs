@@ -43,7 +43,7 @@ internal static class MemberTypes
         typeof(ImmutableSortedDictionary<,>),
     ]).ToFrozenSet();
 
-    // Nodes of 2.0.0 cannot read a record with such a member as JSON, so these types are not simple.
+    // Nodes of 3.0.0 cannot read a record with such a member as JSON, so these types are not simple.
     private static readonly FrozenSet<Type> Standalone = ((Type[])
         [typeof(Akka.Done), typeof(Akka.NotUsed), typeof(nint), typeof(nuint)]).ToFrozenSet();
 

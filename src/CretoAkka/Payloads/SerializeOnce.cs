@@ -9,7 +9,6 @@ internal sealed class SerializeOnce(PayloadCodec codec, object payload)
     private readonly Lock _lock = new();
     private Written? _forSessions;
     private Written? _plain;
-    private Outgoing? _withBase64;
 
     /// <summary>The message.</summary>
     public object Payload => payload;
@@ -23,10 +22,7 @@ internal sealed class SerializeOnce(PayloadCodec codec, object payload)
     public static SerializeOnce Snapshot(PayloadCodec codec, object payload, Outgoing bytes, bool isPlain)
     {
         var snapshot = new SerializeOnce(codec, payload) { IsSnapshot = true };
-        var withoutRoute = new Outgoing(bytes.Serializer, bytes.Manifest, bytes.Data, payload)
-        {
-            HasRawBytes = bytes.HasRawBytes,
-        };
+        var withoutRoute = new Outgoing(bytes.Serializer, bytes.Manifest, bytes.Data, payload);
         snapshot.Cached(isPlain) = new(withoutRoute, Refusal: null);
         return snapshot;
     }
@@ -40,13 +36,6 @@ internal sealed class SerializeOnce(PayloadCodec codec, object payload)
             (written, refusal) = (cached.Message, cached.Refusal);
         }
         return written is not null;
-    }
-
-    /// <summary>Returns the form for sessions as <see cref="Outgoing.WithBase64"/> does, but only once.</summary>
-    public Outgoing? WithBase64()
-    {
-        lock (_lock)
-            return _withBase64 ??= _forSessions?.Message?.WithBase64();
     }
 
     private ref Written? Cached(bool isPlain) => ref isPlain ? ref _plain : ref _forSessions;

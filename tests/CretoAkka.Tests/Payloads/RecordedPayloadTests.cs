@@ -6,7 +6,7 @@ using Newtonsoft.Json;
 
 namespace CretoAkka.Tests.Payloads;
 
-/// <summary>Payloads that a node of 2.0.0 has written, with and without <c>trusted-peers</c>.</summary>
+/// <summary>Payloads that a released node has written, with and without <c>trusted-peers</c>.</summary>
 /// <remarks>A line of the file has a name, the sender's setting, a serializer, a manifest, and Base64.</remarks>
 [Trait("Rule", "failure-detection")]
 public sealed class RecordedPayloadTests() : CodecTest("""
@@ -38,7 +38,7 @@ public sealed class RecordedPayloadTests() : CodecTest("""
     [Fact]
     public void Every_recorded_payload_is_read_whether_or_not_the_receiver_trusts_its_peers()
     {
-        var lines = File.ReadAllLines(Path.Combine(WorkingCopy.Root, "tests/CretoAkka.Tests/Payloads/2.0.0.tsv"));
+        var lines = File.ReadAllLines(Path.Combine(WorkingCopy.Root, "tests/CretoAkka.Tests/Payloads/recorded.tsv"));
         var trusting = new PayloadCodec(Node, 100_000, Table, trustsPeers: true);
 
         Assert.Equal(2 * Messages.Count, lines.Length);

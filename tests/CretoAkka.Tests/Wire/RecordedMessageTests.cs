@@ -2,9 +2,7 @@ using CretoAkka.Wire;
 
 namespace CretoAkka.Tests.Wire;
 
-/// <summary>
-/// Messages of wire version 5, which 2.0.0 speaks, one for each combination of fields that occurred between nodes.
-/// </summary>
+/// <summary>Recorded messages, one for each combination of fields that occurred between nodes.</summary>
 /// <remarks>Each line has a manifest, the bytes, and the <see cref="WireText"/> that its receiver read.</remarks>
 [Trait("Rule", "failure-detection")]
 public sealed class RecordedMessageTests
@@ -13,7 +11,7 @@ public sealed class RecordedMessageTests
 
     private static readonly (string Manifest, byte[] Bytes, string Text)[] Recorded =
     [
-        .. from line in File.ReadLines(Path.Combine(WorkingCopy.Root, "tests/CretoAkka.Tests/Wire/version-5.tsv"))
+        .. from line in File.ReadLines(Path.Combine(WorkingCopy.Root, "tests/CretoAkka.Tests/Wire/recorded.tsv"))
            let fields = line.Split('\t')
            select (fields[0], Convert.FromBase64String(fields[1]), fields[2]),
     ];

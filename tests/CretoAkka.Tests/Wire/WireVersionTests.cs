@@ -8,8 +8,8 @@ namespace CretoAkka.Tests.Wire;
 public sealed class WireVersionTests : AuthenticNetworkTest
 {
     [Theory]
-    [InlineData(1, 4, true, "too old. Upgrade that node")]
-    [InlineData(1, 3, false, "too old. Upgrade that node")]
+    [InlineData(5, 5, true, "too old. Upgrade that node")]
+    [InlineData(1, 5, false, "too old. Upgrade that node")]
     [InlineData(7, 8, false, "too new. Upgrade this node")]
     public void A_node_without_our_version_gets_no_session_and_the_log_names_it_once_with_the_step(
         int lowest, int highest, bool hasKeys, string advice)
@@ -26,7 +26,6 @@ public sealed class WireVersionTests : AuthenticNetworkTest
     }
 
     [Theory]
-    [InlineData(1, 5)]
     [InlineData(5, 6)]
     [InlineData(6, 7)]
     public void A_node_that_offers_our_version_among_others_gets_a_session(int lowest, int highest)
@@ -41,7 +40,7 @@ public sealed class WireVersionTests : AuthenticNetworkTest
     [Fact]
     public void A_node_gets_a_session_once_it_is_upgraded()
     {
-        var (_, b) = Offer(1, 4, hasKeys: false);
+        var (_, b) = Offer(5, 5, hasKeys: false);
         Network.Pass(Ms(2000));
 
         Network.Wire("a", "b").Carries = message => [message];

@@ -29,10 +29,9 @@ internal readonly struct ChannelRelay(PeerChannel channel, ICircuitView gate, No
     {
         if (channel.Session is null || !payload.TryWrite(isPlain: false, out var written, out _))
             return null;
-        written = written!.WithBase64(); // The version of the addressee may be unknown.
         var wrapped = new RelayedMessage(
             node.Name, node.NextNonce(), gate.Peer.Id.Value,
-            new(0, written.Serializer, written.Manifest, written.Data));
+            new(0, written!.Serializer, written.Manifest, written.Data));
         return node.Codec.TryWrite(wrapped, isPlain: false, out var whole, out _)
             && whole!.Bytes <= RelayedMessage.MaxBytes
                 ? wrapped
