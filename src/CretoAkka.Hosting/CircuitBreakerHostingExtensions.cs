@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Configuration;
 using Akka.DependencyInjection;
 using Akka.Event;
 using Akka.Hosting;
@@ -160,22 +159,13 @@ public static class CircuitBreakerHostingExtensions
 
     private static void Start(AkkaConfigurationBuilder builder)
     {
-        HoconOrder.AddDefaults(builder, AkkaSection(builder.Configuration.GetOrElse(Config.Empty)));
+        // The circuits add the section creto themselves. Here its defaults would override HOCON that is appended later.
+        HoconOrder.AddDefaults(builder, CretoConfiguration.Reference.ToConfigOf("akka"));
         HostShutdown.AddTo(builder);
         builder.AddSetup(new CreationSetup(static (system, circuits) =>
             DependencyResolver.For(system).Resolver.GetService<HostCircuits>()?.OnCreated(circuits)));
         builder.WithActors(static (system, registry) =>
             registry.Register<PeerSupervisor>(PeerCircuits.Get(system).Supervisor));
-    }
-
-    // Returns only the akka section of reference.conf. The circuits add the creto section themselves, as the lowest
-    // layer. If the creto section were added here, its defaults would override HOCON files that are appended later.
-    private static Config AkkaSection(Config earlier)
-    {
-        var reference = TlsDefaults.IsOn(earlier)
-            ? CretoConfiguration.Reference.WithValue(TlsDefaults.Switch, "on")
-            : CretoConfiguration.Reference;
-        return reference.ToConfigOf("akka");
     }
 }
 

@@ -14,7 +14,7 @@ internal static class StartChecks
     public static void Require(ExtendedActorSystem system, CretoSettings settings, PeerCircuitsSetup setup)
     {
         PrivateMembers.Check();
-        TlsDefaults.RequireOwnAuthority(system);
+        TlsCheck.RequireOwnAuthority(system);
         if (setup.Authenticator is not null)
             RemoteProtection.Require(system);
         else if (settings is { Session.Detours: true, Quorum.FaultModel: FaultModel.Byzantine })

@@ -37,9 +37,10 @@ public sealed class TlsTests(Certificates certificates) : TransportTest(certific
         CompareAsync(certificate, ssl, refusal, dials: true);
 
     [Theory]
-    [InlineData(Driver.Sockets)]
-    [InlineData(Driver.DotNetty)]
-    public async Task A_peer_that_hangs_up_during_the_handshake_stops_no_node(Driver driver)
+    [InlineData(Driver.Sockets, false)]
+    [InlineData(Driver.DotNetty, false)]
+    [InlineData(Driver.DotNetty, true)]
+    public async Task A_peer_that_hangs_up_during_the_handshake_stops_no_node(Driver driver, bool resets)
     {
         using var peer = new TcpListener(IPAddress.Loopback, 0);
         peer.Start();
@@ -47,7 +48,9 @@ public sealed class TlsTests(Certificates certificates) : TransportTest(certific
 
         var attempt = node.ReachesAsync(node.Address.WithPort(((IPEndPoint)peer.LocalEndpoint).Port));
         using (var accepted = await peer.AcceptSocketAsync())
-            await accepted.ReceiveAsync(new byte[1]);
+        {
+            await accepted.ReceiveAsync(new byte[resets ? 1 : 16_000]);
+        }
 
         Assert.False(await attempt);
         Assert.True(await node.ReachesAsync(StartNode(driver, Tls()).Address));
@@ -169,15 +172,20 @@ public sealed class TlsTests(Certificates certificates) : TransportTest(certific
         var bystander = StartNode(Driver.Sockets, hocon);
         foreach (var driver in Enum.GetValues<Driver>())
         {
-            var node = StartNode(Driver.Sockets, hocon);
+            var (node, onDotNetty) = (StartNode(Driver.Sockets, hocon), StartNode(Driver.DotNetty, hocon));
             Assert.True(await bystander.ReachesAsync(node.Address));
 
-            Assert.Equal(refusal is null, await AcceptsAsync(StartNode(Driver.DotNetty, hocon), driver));
+            Assert.Equal(refusal is null, await AcceptsAsync(onDotNetty, driver));
             Assert.Equal(refusal is null, await AcceptsAsync(node, driver));
 
             Assert.True(refusal is null || node.Log.Says(refusal), string.Join('\n', node.Log.Messages));
             Assert.True(await bystander.ReachesAsync(node.Address));
             Assert.Null(CoordinatedShutdown.Get(node.System).ShutdownReason);
+            if (dials && refusal is not null)
+                await onDotNetty.System.WhenTerminated.WaitAsync(Await.Limit);
+            else
+                Assert.Null(CoordinatedShutdown.Get(onDotNetty.System).ShutdownReason);
+            Assert.True(certificate != "expired" || onDotNetty.Log.Says("expired"), $"{driver}: no cause in the log");
         }
         Assert.Empty(bystander.Disassociations.Messages);
 

@@ -114,13 +114,12 @@ public sealed class CretoConfiguration
     /// Returns the whole configuration, including the section akka, as a <c>Config</c> for an actor system.
     /// </summary>
     /// <exception cref="CretoConfigurationException">A substitution cannot be resolved.</exception>
-    public Config ToConfig() =>
-        AkkaHocon.Export(TlsDefaults.Apply(Root()), [.. FileWarnings()]);
+    public Config ToConfig() => AkkaHocon.Export(Root(), [.. FileWarnings()]);
 
     /// <summary>Like <see cref="ToConfig"/>, but with only some sections.</summary>
     internal Config ToConfigOf(params string[] sections)
     {
-        var root = TlsDefaults.Apply(Root());
+        var root = Root();
         var parts = sections.Select(path => ObjectNode.At(path, root.Find(path.Split('.'))!));
         return AkkaHocon.Export(parts.Aggregate((all, part) => all.With(part)), warnings: []);
     }

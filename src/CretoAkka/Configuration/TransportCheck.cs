@@ -12,11 +12,11 @@ internal static class TransportCheck
     public static IEnumerable<ConfigurationProblem> Problems(Config config)
     {
         if (NeedsSetup(config))
-            config = CretoConfiguration.Reference.WithValue(TlsDefaults.Switch, "off").ToOwnConfig()
+            config = CretoConfiguration.Reference.WithValue(TlsCheck.Switch, "off").ToOwnConfig()
                 .WithFallback(config);
         try
         {
-            TlsDefaults.RequireOwnAuthority(config, listens: true, setup: null);
+            TlsCheck.RequireOwnAuthority(config, listens: true, setup: null);
             if (config.GetString($"{Tcp}.transport-class", "").Split(',')[0] == typeof(SocketTransport).FullName)
                 SocketTransport.Check(config);
             return [];
@@ -37,7 +37,7 @@ internal static class TransportCheck
         : [];
 
     private static bool NeedsSetup(Config config) =>
-        TlsDefaults.IsOn(config) && !config.HasPath($"{Tcp}.ssl.certificate");
+        TlsCheck.IsOn(config) && !config.HasPath($"{Tcp}.ssl.certificate");
 
     private static ConfigurationProblem Problem(string text) =>
         ConfigurationProblem.OfText(ConfigurationOrigin.Unknown, text, found: null);

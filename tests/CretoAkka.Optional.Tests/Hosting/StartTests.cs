@@ -103,18 +103,6 @@ public sealed class StartTests
     }
 
     [Fact]
-    public async Task A_host_that_has_turned_tls_on_gets_no_shorter_connection_timeout()
-    {
-        await using var node = await Node.StartAsync((b, _) => b
-            .AddHocon("akka.remote.dot-netty.tcp.enable-ssl = on", HoconAddMode.Prepend)
-            .WithCircuitBreakers());
-
-        var remote = node.Circuits.ActorSystem.Settings.Config.GetConfig("akka.remote");
-        Assert.False(remote.HasPath("dot-netty.tcp.connection-timeout"));
-        Assert.Equal("1s", remote.GetString("retry-gate-closed-for"));
-    }
-
-    [Fact]
     public void A_worker_needs_no_web_server() => Assert.DoesNotContain(
         typeof(CretoOptions).Assembly.GetReferencedAssemblies(),
         name => name.Name!.StartsWith("Microsoft.AspNetCore", StringComparison.Ordinal));

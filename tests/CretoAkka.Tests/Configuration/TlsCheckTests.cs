@@ -7,7 +7,7 @@ using CretoAkka.Tests.Support;
 
 namespace CretoAkka.Tests.Configuration;
 
-public sealed class TlsDefaultsTests
+public sealed class TlsCheckTests
 {
     private const string Pause = "akka.remote.transport-failure-detector.acceptable-heartbeat-pause";
     private const string Connect = "akka.remote.dot-netty.tcp.connection-timeout";
@@ -17,11 +17,11 @@ public sealed class TlsDefaultsTests
 
     [Theory]
     [InlineData("", 120, 7)]
-    [InlineData(Tls, 120, 15)]
+    [InlineData(Tls, 120, 7)]
     [InlineData("include \"tls\"", 120, 15)]
-    [InlineData($"{Tls}{Pause} = 15s", 15, 15)]
+    [InlineData($"{Tls}{Pause} = 15s", 15, 7)]
     [InlineData($"include \"tls\"\n{Connect} = 3s", 120, 3)]
-    public void With_tls_the_timeouts_are_akkas_own_unless_they_are_written(string hocon, int pause, int connect)
+    public void Only_the_tls_profile_gives_a_connection_more_time(string hocon, int pause, int connect)
     {
         var config = CretoConfiguration.Reference.WithText(hocon, "test").ToConfig().WithFallback(
             ConfigurationFactory.FromResource<Akka.Remote.RemoteSettings>("Akka.Remote.Configuration.Remote.conf"));
@@ -68,25 +68,5 @@ public sealed class TlsDefaultsTests
         using var system = ActorSystem.Create("node", setups);
 
         Assert.Equal(starts, Record.Exception(() => PeerCircuits.Get(system)) is not CretoConfigurationException);
-    }
-
-    [Theory]
-    [InlineData($"{DotNetty}{Tls}", 1)]
-    [InlineData($"{DotNetty}{Tls}{Connect} = 15s", 0)]
-    [InlineData(Tls, 0)]
-    [InlineData($"{Tls}akka.remote.dot-netty.tcp.transport-class = \"Other.Transport, Other\"", 0)]
-    [InlineData("", 0)]
-    public void A_node_warns_at_its_start_if_tls_was_turned_on_above_the_defaults(string hocon, int warnings)
-    {
-        using var kit = new Akka.TestKit.Xunit2.TestKit(
-            ConfigurationFactory.ParseString(hocon).WithFallback(CretoConfiguration.Reference.ToConfig()));
-        var log = new RecordingRef(kit.Sys);
-        kit.Sys.EventStream.Subscribe(log, typeof(Akka.Event.Warning));
-
-        PeerCircuits.Get(kit.Sys);
-
-        var lines = log.Messages.Where(line => !Pauses.IsWarning(line)).ToList();
-        Assert.Equal(warnings, lines.Count);
-        Assert.All(lines, line => Assert.Contains($"Set {Connect} = 15s", $"{line}", StringComparison.Ordinal));
     }
 }
