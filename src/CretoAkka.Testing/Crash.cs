@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Dispatch;
 using CretoAkka.AkkaInternals;
-using CretoAkka.Wire;
 
 namespace CretoAkka.Testing;
 

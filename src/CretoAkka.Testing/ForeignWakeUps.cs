@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Dispatch;
 using CretoAkka.AkkaInternals;
-using CretoAkka.Wire;
 
 namespace CretoAkka.Testing;
 

@@ -2,7 +2,6 @@ using Akka.Actor;
 using CretoAkka.AkkaInternals;
 using CretoAkka.References;
 using CretoAkka.Sessions;
-using CretoAkka.Sessions.Inbound;
 using CretoAkka.Transports;
 
 namespace CretoAkka.Peers;
@@ -25,7 +24,7 @@ internal sealed class PathEntryPoint(PeerTable peers, NodeContext node, bool isP
     private IActorRef? Find(string[] elements)
     {
         if (PeerPaths.Parse(elements) is not var (peer, token, isAsk, path) || peers.Find(peer) is not { } gate
-            || (path is not null && !TargetFinder.IsValid(path)))
+            || (path is not null && !UserPaths.IsValid(path)))
             return null;
         var found = token == 0
             ? PeerRef.At(gate, node.Codec, node.MessageLog, path)

@@ -1,7 +1,6 @@
 using Akka.Event;
 using CretoAkka.Core;
 using CretoAkka.Gates;
-using CretoAkka.Sessions.Inbound;
 
 namespace CretoAkka.Peers;
 
@@ -15,7 +14,7 @@ internal sealed class PeerLog(ILoggingAdapter log)
     {
         if (!peer.HasSession)
             return;
-        if (!TargetFinder.IsValid(peer.Target!) || address.AsSpan().ContainsAny('*', '?'))
+        if (!UserPaths.IsValid(peer.Target!) || address.AsSpan().ContainsAny('*', '?'))
             log.Warning(
                 "The address of {Peer}, {Address}, is not one actor below /user, so its messages will not arrive. "
                 + "Name one of your actors without wildcards, such as /user/replica, and let it forward them",

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using CretoAkka.AkkaInternals;
-using CretoAkka.Wire;
 
 namespace CretoAkka.Channels.Shutdown;
 

@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace CretoAkka.Wire;
+namespace CretoAkka;
 
 /// <summary>
 /// The actor names of supervisors: <c>creto</c> for the unnamed instance, and <c>creto.bulk</c> for an instance named
