@@ -17,11 +17,20 @@ internal sealed class SettingAttribute(string key, double min = 1, double max = 
     /// <summary>The bound for a number of samples. Each sample takes a few bytes for every peer.</summary>
     public const int MaxSamples = 10_000;
 
+    /// <summary>The <see cref="MaxInCode"/> of a limit that a program may lift, as with <c>int.MaxValue</c>.</summary>
+    public const double Unlimited = double.PositiveInfinity;
+
+    /// <summary>The <see cref="MaxInCode"/> of a duration that may be long, but is added to the time.</summary>
+    public const double Year = 366.0 * TimeSpan.MillisecondsPerDay;
+
     public string Key => key;
 
     public double Min => min;
 
     public double Max => max;
+
+    /// <summary>The largest value in code, where a huge one is no typing error. 0 means as in a file.</summary>
+    public double MaxInCode { get; init; }
 
     /// <summary>Whether <see cref="Min"/> itself is refused.</summary>
     public bool AboveMin { get; init; }

@@ -63,6 +63,12 @@ public sealed class SessionOptions
     /// </summary>
     public bool? TrustedPeers { get; set; }
 
+    /// <summary>
+    /// The paths of the actors that peers may reach beside the target, if this node has signing keys. An empty list
+    /// keeps the value from the HOCON settings. Key <c>open-paths</c>.
+    /// </summary>
+    public IList<string> OpenPaths { get; } = [];
+
     /// <summary>The rule that opens a circuit when its session fails too often. Section <c>failure-rate</c>.</summary>
     public SessionFailureRateOptions FailureRate { get; } = new();
 }

@@ -10,17 +10,17 @@ public sealed record CircuitPolicy
     /// The number of consecutive failures that opens a closed circuit. Failures of calls and failures of the session
     /// are counted separately. At least 1.
     /// </summary>
-    [Setting("failure-threshold")]
+    [Setting("failure-threshold", MaxInCode = SettingAttribute.Unlimited)]
     public int FailureThreshold { get; init; } = 5;
 
     /// <summary>How long a circuit stays open before it becomes half-open. Longer than zero.</summary>
-    [Setting("timeout")]
+    [Setting("timeout", MaxInCode = SettingAttribute.Unlimited)]
     public TimeSpan OpenTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
     /// The number of probes (trial calls or pings) that a half-open circuit admits at the same time. At least 1.
     /// </summary>
-    [Setting("half-open-max-calls")]
+    [Setting("half-open-max-calls", MaxInCode = SettingAttribute.Unlimited)]
     public int HalfOpenMaxCalls { get; init; } = 3;
 
     /// <summary>The number of successes that closes a half-open circuit. At least 1.</summary>

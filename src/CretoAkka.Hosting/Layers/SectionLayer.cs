@@ -124,7 +124,7 @@ internal sealed partial class SectionLayer
             return value;
         var converted = value.Contains(':', StringComparison.Ordinal)
             && TimeSpan.TryParse(value, CultureInfo.InvariantCulture, out var time)
-                ? new Duration(TimeSpan.Zero).Write(time)
+                ? new Duration(TimeSpan.Zero, TimeSpan.MaxValue).Write(time)
                 : Key.Of(value);
         return kind.TryRead(converted, out _, out _) ? converted : value;
     }

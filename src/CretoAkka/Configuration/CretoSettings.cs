@@ -17,7 +17,7 @@ namespace CretoAkka.Configuration;
 /// <code>
 /// var reference = CretoSettings.Reference;
 /// var all = reference.Default with { CallTimeout = TimeSpan.FromSeconds(20) };
-/// var settings = (reference with { Default = all }).Validate();
+/// var settings = reference with { Default = all };
 /// var system = ActorSystem.Create("node", BootstrapSetup.Create().And(new PeerCircuitsSetup { Settings = settings }));
 /// </code>
 /// </example>
@@ -81,7 +81,7 @@ public sealed record CretoSettings
     /// The maximum number of peers. Must not be less than the number of configured <see cref="Peers"/>. Key
     /// <c>creto.circuit-breaker.max-peers</c>.
     /// </summary>
-    [Setting("circuit-breaker.max-peers")]
+    [Setting("circuit-breaker.max-peers", MaxInCode = SettingAttribute.Unlimited)]
     public required int MaxPeers { get; init; }
 
     /// <summary>Returns the settings of a peer: its own, or <see cref="Default"/>.</summary>
@@ -108,6 +108,10 @@ public sealed record CretoSettings
         files.Aggregate(CretoConfiguration.Reference, (layers, file) => layers.WithFile(file)).ToSettings();
 
     /// <summary>Checks settings that were built in code by the same rules as settings from a file.</summary>
+    /// <remarks>
+    /// The start does this too. Only in code, a limit or a timeout may exceed the upper bound that a file has for it,
+    /// as with <c>int.MaxValue</c>. The timeouts of calls and <c>StuckTimeout</c> may also be infinite.
+    /// </remarks>
     /// <returns>These settings.</returns>
     /// <exception cref="CretoConfigurationException">
     /// A setting is not valid. The exception lists all problems.

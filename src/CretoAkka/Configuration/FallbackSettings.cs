@@ -15,7 +15,7 @@ public sealed record FallbackSettings
     /// The maximum number of queued messages of one class for a peer that has been cut off for
     /// <see cref="GracePeriod"/>. Key <c>max-queue-size</c>.
     /// </summary>
-    [Setting("max-queue-size")]
+    [Setting("max-queue-size", MaxInCode = SettingAttribute.Unlimited)]
     public required int MaxQueueSize { get; init; }
 
     /// <summary>
@@ -46,18 +46,18 @@ public sealed record FallbackSettings
 
     /// <summary>The maximum time that a message stays queued. Key <c>max-queue-time</c>.</summary>
     /// <remarks>It counts from the last acknowledgement of the message's class.</remarks>
-    [Setting("max-queue-time")]
+    [Setting("max-queue-time", MaxInCode = SettingAttribute.Unlimited)]
     public required TimeSpan MaxQueueTime { get; init; }
 
     /// <summary>The maximum number of times that a lost message is sent again. Key <c>max-retries</c>.</summary>
-    [Setting("max-retries", 0, 1_000)]
+    [Setting("max-retries", 0, 1_000, MaxInCode = SettingAttribute.Unlimited)]
     public required int MaxRetries { get; init; }
 
     /// <summary>
     /// How many queued messages are sent per second after the peer has recovered. 0 means as fast as the peer
     /// acknowledges them, or 500 per second for a peer without a session. Key <c>drain-rate</c>.
     /// </summary>
-    [Setting("drain-rate", min: 0)]
+    [Setting("drain-rate", min: 0, MaxInCode = SettingAttribute.Unlimited)]
     public required int DrainRate { get; init; }
 
     /// <summary>
@@ -68,15 +68,15 @@ public sealed record FallbackSettings
     public bool HoldWhileOpen { get; init; }
 
     /// <summary>The value of <see cref="GracePeriod"/> that the user has set. Null for <c>auto</c>.</summary>
-    [Setting("grace-period", min: 0)]
+    [Setting("grace-period", min: 0, MaxInCode = SettingAttribute.Year)]
     internal TimeSpan? GivenGrace { get; init; }
 
     /// <summary>The value of <see cref="MaxQueueBytes"/> that the user has set. Null for <c>auto</c>.</summary>
-    [Setting("max-queue-bytes", 1 << 10, 64L << 30, IsSize = true)]
+    [Setting("max-queue-bytes", 1 << 10, 64L << 30, IsSize = true, MaxInCode = SettingAttribute.Unlimited)]
     internal long? GivenQueueBytes { get; init; }
 
     /// <summary>The value of <see cref="MaxTotalBytes"/> that the user has set. Null for <c>auto</c>.</summary>
-    [Setting("max-total-bytes", 1 << 10, 64L << 30, IsSize = true)]
+    [Setting("max-total-bytes", 1 << 10, 64L << 30, IsSize = true, MaxInCode = SettingAttribute.Unlimited)]
     internal long? GivenTotalBytes { get; init; }
 
     /// <summary>The memory that the process may use.</summary>

@@ -13,7 +13,7 @@ public sealed record MetricsSettings
     /// The maximum number of peers that get metric series of their own. Any further peers are merged into series with
     /// the peer label <c>other</c>. Key <c>max-peers</c>.
     /// </summary>
-    [Setting("max-peers", max: 100_000)]
+    [Setting("max-peers", max: 100_000, MaxInCode = SettingAttribute.Unlimited)]
     public required int MaxPeers { get; init; }
 
     /// <summary>
@@ -21,6 +21,6 @@ public sealed record MetricsSettings
     /// <see cref="MaxPeers"/> in total, get their own series only for the few metrics that alerts need. Their detail
     /// metrics are merged into series with the peer label <c>other</c>. Key <c>detailed-peers</c>.
     /// </summary>
-    [Setting("detailed-peers", 0, 100_000)]
+    [Setting("detailed-peers", 0, 100_000, MaxInCode = SettingAttribute.Unlimited)]
     public int DetailedPeers { get; init; } = 50;
 }

@@ -19,18 +19,18 @@ public sealed record PeerSettings
     /// How long a call may take. Below 10 s it is a hard limit, unless the base timeout is set. Otherwise a call gets
     /// the adaptive timeout if that is longer. Key <c>request-timeout</c>.
     /// </summary>
-    [Setting("request-timeout")]
-    public required TimeSpan RequestTimeout { get; init; }
+    [Setting("request-timeout", MaxInCode = SettingAttribute.Unlimited)]
+    public required TimeSpan RequestTimeout { get; init => field = LongestIfInfinite(value); }
 
     /// <summary>
     /// A fixed timeout for every call that has none of its own. Null turns it off. Sessions and Asks do not use it. Key
     /// <c>call-timeout</c>.
     /// </summary>
-    [Setting("call-timeout", Null = "off")]
-    public TimeSpan? CallTimeout { get; init; }
+    [Setting("call-timeout", Null = "off", MaxInCode = SettingAttribute.Unlimited)]
+    public TimeSpan? CallTimeout { get; init => field = value is { } limit ? LongestIfInfinite(limit) : null; }
 
     /// <summary>How many calls may wait for the peer. Null for no limit. Key <c>max-concurrent-calls</c>.</summary>
-    [Setting("max-concurrent-calls", Null = "off")]
+    [Setting("max-concurrent-calls", Null = "off", MaxInCode = SettingAttribute.Unlimited)]
     public int? MaxConcurrentCalls { get; init; }
 
     /// <summary>Whether calls soon probe a circuit that unanswered calls opened. Key <c>early-probes</c>.</summary>
@@ -75,4 +75,7 @@ public sealed record PeerSettings
         var problems = SettingsReader.Check(this, peer);
         return problems.IsEmpty ? this : throw new CretoConfigurationException(problems);
     }
+
+    private static TimeSpan LongestIfInfinite(TimeSpan timeout) =>
+        timeout == Timeout.InfiniteTimeSpan ? TimeSpan.MaxValue : timeout;
 }

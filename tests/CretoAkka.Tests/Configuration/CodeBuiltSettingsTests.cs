@@ -33,7 +33,7 @@ public sealed class CodeBuiltSettingsTests
         { Circuits + "timeout", s => WithBackoff(s, new(2, TimeSpan.FromSeconds(1), 0)) },
         { Circuits + "failure-rate.rate", s => WithRate(s, new(0, 20, 100, null)) },
         { Circuits + "failure-rate.min-outcomes", s => WithRate(s, new(0.5, 20, 10, null)) },
-        { Circuits + "request-timeout", s => WithDefault(s, p => p with { RequestTimeout = TimeSpan.MaxValue }) },
+        { Circuits + "request-timeout", s => WithDefault(s, p => p with { RequestTimeout = TimeSpan.MinValue }) },
         { Circuits + "adaptive-timeout.min-samples", s => WithAdaptive(s, a => a with { MinSamples = 101 }) },
         { Circuits + "adaptive-timeout.percentile", s => WithAdaptive(s, a => a with { Percentile = 101 }) },
         { Circuits + "fallback.max-queue-size", s => s with { Fallback = s.Fallback with { MaxQueueSize = 0 } } },
@@ -84,9 +84,9 @@ public sealed class CodeBuiltSettingsTests
 
     [Fact]
     public void The_error_is_the_same_as_for_a_file_except_for_its_origin() => Assert.Equal(
-        "the settings: creto.circuit-breaker.failure-threshold is 0; expected a whole number from 1 to 1000000.",
+        "the settings: creto.circuit-breaker.success-threshold is 0; expected a whole number from 1 to 1000000.",
         Assert.Throws<CretoConfigurationException>(
-            () => WithCircuit(Reference, c => c with { FailureThreshold = 0 }).Validate()).Message);
+            () => WithCircuit(Reference, c => c with { SuccessThreshold = 0 }).Validate()).Message);
 
     [Fact]
     public void The_settings_of_one_peer_are_checked_alone_too()

@@ -72,6 +72,7 @@ public sealed class ReferenceTests
         { "session.flush-timeout", "0s" },
         { "session.messages", "MyApp.Messages, MyApp.Vote" },
         { "session.trusted-peers", "on" },
+        { "session.open-paths", "/user/log, /user/shards/*" },
         { "session.failure-rate.enabled", "off" },
         { "session.failure-rate.rate", "0.6" },
         { "session.failure-rate.min-outcomes", "21" },

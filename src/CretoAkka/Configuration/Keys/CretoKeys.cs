@@ -53,6 +53,9 @@ internal sealed record SettingKey(string Id, ValueKind Kind)
     /// <summary>The path as it is written, relative to the section of its table.</summary>
     public string Path { get; init; } = Id;
 
+    /// <summary>The values that it accepts in settings that were built in code.</summary>
+    public ValueKind KindInCode { get; init; } = Kind;
+
     /// <summary>Returns a value for an error message, or the mask if it is secret.</summary>
     public ConfigurationNode Shown(ConfigurationNode node) =>
         Kind is Secret ? new TextNode(Secret.Mask, node.Origin) : node;

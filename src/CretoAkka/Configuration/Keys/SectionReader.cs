@@ -40,10 +40,11 @@ internal sealed class SectionReader(SettingKeyTable table, string prefix, Proble
         var (value, meant) = ((node as CodeNode)?.Value, (string?)null);
         var text = (node as TextNode)?.Text ?? (key.Kind is ListOfTexts ? (node as ArrayNode)?.ToText() : null);
         var isRead = node is CodeNode || (text is not null && key.Kind.TryRead(text, out value, out meant));
-        if (isRead && key.Kind.Allows(value))
+        var kind = node is CodeNode ? key.KindInCode : key.Kind;
+        if (isRead && kind.Allows(value))
             return new(key, value, fullKey, node.Origin);
         var shown = node is CodeNode ? new TextNode(key.Kind.Write(value), node.Origin) : key.Shown(node);
-        problems.Add(fullKey, shown, key.Kind.Expected, meant);
+        problems.Add(fullKey, shown, kind.Expected, meant);
         return null;
     }
 

@@ -25,7 +25,7 @@ internal sealed class SettingsBinder
         foreach (var property in record.GetProperties(Everything).OrderBy(property => property.MetadataToken))
         {
             if (property.GetCustomAttribute<SettingAttribute>() is { } setting)
-                _members.Add((property, new(prefix + setting.Key, KindOf(property.PropertyType, setting)), null));
+                _members.Add((property, KeyOf(property.PropertyType, setting, prefix), null));
             if (property.GetCustomAttribute<SectionAttribute>() is not { } section)
                 continue;
             var inner = section.Key.Length == 0 ? prefix : $"{prefix}{section.Key}.";
@@ -65,19 +65,32 @@ internal sealed class SettingsBinder
         }
     }
 
-    private static ValueKind KindOf(Type type, SettingAttribute setting) => setting switch
+    private static SettingKey KeyOf(Type type, SettingAttribute setting, string prefix)
+    {
+        var max = (Nullable.GetUnderlyingType(type) ?? type) == typeof(TimeSpan)
+            ? TimeSpan.MillisecondsPerDay
+            : setting.Max;
+        return new(prefix + setting.Key, KindOf(type, setting, max))
+        {
+            KindInCode = KindOf(type, setting, Math.Max(max, setting.MaxInCode)),
+        };
+    }
+
+    private static ValueKind KindOf(Type type, SettingAttribute setting, double max) => setting switch
     {
         { Kind: { } kind } => (ValueKind)Activator.CreateInstance(kind)!,
         { Words: [var no, var yes] } when type == typeof(bool) => new Choice((no, false), (yes, true)),
         { Words: { } words } => new Choice([.. words.Select(word => (word, MemberOf(type, word)))]),
-        _ when Nullable.GetUnderlyingType(type) is { } some => new Optional(setting.Null, KindOf(some, setting)),
-        { IsSize: true } => new ByteSize((long)setting.Min, (long)setting.Max),
+        _ when Nullable.GetUnderlyingType(type) is { } some =>
+            new Optional(setting.Null, KindOf(some, setting, max)),
+        { IsSize: true } => new ByteSize((long)setting.Min, (long)max),
         _ when type == typeof(bool) => Choice.Switch,
-        _ when type == typeof(int) => new WholeNumber<int>((int)setting.Min, (int)setting.Max),
-        _ when type == typeof(long) => new WholeNumber<long>((long)setting.Min, (long)setting.Max),
-        _ when type == typeof(double) => new Number(setting.Min, setting.Max, setting.AboveMin, setting.BelowMax),
-        _ when type == typeof(TimeSpan) => new Duration(TimeSpan.FromMilliseconds(setting.Min)),
-        _ when type == typeof(string) => new ShortText((int)setting.Max),
+        _ when type == typeof(int) => new WholeNumber<int>((int)setting.Min, (int)max),
+        _ when type == typeof(long) => new WholeNumber<long>((long)setting.Min, (long)max),
+        _ when type == typeof(double) => new Number(setting.Min, max, setting.AboveMin, setting.BelowMax),
+        _ when type == typeof(TimeSpan) => new Duration(
+            TimeSpan.FromMilliseconds(setting.Min), new((long)(max * TimeSpan.TicksPerMillisecond))),
+        _ when type == typeof(string) => new ShortText((int)max),
         _ => throw new NotSupportedException($"The setting {setting.Key} needs a Kind, because it is a {type.Name}."),
     };
 

@@ -2,12 +2,10 @@ using System.Globalization;
 
 namespace CretoAkka.Configuration.Values;
 
-/// <summary>A duration with a unit, in a range that includes both ends. The longest is one day.</summary>
-internal sealed class Duration(TimeSpan min) : ValueKind<TimeSpan>
+/// <summary>A duration with a unit, in a range that includes both ends.</summary>
+internal sealed class Duration(TimeSpan min, TimeSpan max) : ValueKind<TimeSpan>
 {
     private const string BareNumber = "";
-
-    private static readonly TimeSpan Max = TimeSpan.FromDays(1);
 
     private static readonly (string Unit, decimal Ticks)[] Written =
     [
@@ -25,7 +23,8 @@ internal sealed class Duration(TimeSpan min) : ValueKind<TimeSpan>
         .ToDictionary();
 
     public override string Expected =>
-        $"a duration with its unit (ms, s, m, h or d) from {Format(min)} to {Format(Max)}";
+        $"a duration with its unit (ms, s, m, h or d) from {Format(min)}"
+        + (max == TimeSpan.MaxValue ? " on" : $" to {Format(max)}");
 
     protected override bool TryParse(string text, out TimeSpan value, out string? meant)
     {
@@ -48,7 +47,7 @@ internal sealed class Duration(TimeSpan min) : ValueKind<TimeSpan>
         return true;
     }
 
-    protected override bool IsInRange(TimeSpan value) => value >= min && value <= Max;
+    protected override bool IsInRange(TimeSpan value) => value >= min && value <= max;
 
     protected override string Format(TimeSpan value)
     {

@@ -108,15 +108,18 @@ internal sealed class BackpressureSender(NodeContext node, NodeClock clock)
             : TimeSpan.MaxValue;
         ITimer? timer = null;
         timer = clock.Provider.CreateTimer(_ => Check(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        timer.Change(Times.Min(expiresAt - began, maxWait), Timeout.InfiniteTimeSpan);
+        CheckIn(Times.Min(expiresAt - began, maxWait));
         return timer;
+
+        // A timer takes at most 49 days.
+        void CheckIn(TimeSpan delay) => timer!.Change(Times.Min(delay, TimeSpan.FromDays(1)), Timeout.InfiniteTimeSpan);
 
         void Check()
         {
             var movedAt = Times.Max(began, credit?.AcknowledgedAt(traits.Class) ?? began);
-            var left = Times.Min(expiresAt, movedAt + maxWait) - clock.Now;
+            var left = Times.Min(expiresAt, NodeClock.SaturatingAdd(movedAt, maxWait)) - clock.Now;
             if (left > TimeSpan.Zero)
-                timer!.Change(left, Timeout.InfiniteTimeSpan);
+                CheckIn(left);
             else
                 request.Fail(new TimeoutException(DropReporter.NoRoom(peer)));
         }

@@ -63,7 +63,8 @@ internal sealed class SubstitutableMessages(Peer peer, NodeContext node, Outboun
         List<Send> taken = [];
         foreach (var (message, traits) in _classes.SelectMany(static waiting => waiting))
         {
-            var maxAge = queue.AgesFrom(message) - message.EnqueuedAt + node.Settings.Fallback.MaxQueueTime;
+            var maxAge = NodeClock.SaturatingAdd(
+                queue.AgesFrom(message) - message.EnqueuedAt, node.Settings.Fallback.MaxQueueTime);
             var left = traits.AfterWaiting(now - message.EnqueuedAt, maxAge);
             if (message.State != PendingState.Queued || left.Expiry <= TimeSpan.Zero)
                 continue;

@@ -1,4 +1,5 @@
 using CretoAkka.Configuration;
+using CretoAkka.Core;
 using CretoAkka.Core.Sessions;
 
 namespace CretoAkka.Sessions;
@@ -13,6 +14,7 @@ internal static class SessionPolicies
         // The default window grows automatically. A window size that the user has set may be meant as an upper limit,
         // so such a window grows only if the user also sets a maximum size.
         var isDefaultWindow = session.WindowMaxBytes == 0 && session.WindowBytes == SessionPolicy.Default.WindowBytes;
+        var maxWait = TimeSpan.FromDays(1); // In code, the timeouts of calls may be infinite.
         return SessionPolicy.Default with
         {
             WindowMessages = session.WindowMessages,
@@ -20,14 +22,14 @@ internal static class SessionPolicies
             WindowBytes = (int)session.WindowBytes,
             WindowMaxBytes = isDefaultWindow ? SessionSettings.UsualMaxWindow : (int)session.WindowMaxBytes,
             MinTimeout = session.MinTimeout,
-            MaxTimeout = peer.AdaptiveTimeout?.MaxTimeout ?? peer.RequestTimeout,
+            MaxTimeout = Times.Min(peer.AdaptiveTimeout?.MaxTimeout ?? peer.RequestTimeout, maxWait),
             // Sends enough markers within one timeout for a silent peer to reach the threshold.
             MarkersPerTimeout = peer.Circuit.FailureThreshold,
             FirstMarkers = peer.AdaptiveTimeout?.MinSamples ?? 0,
             KeepAlive = session.KeepAlive,
             FrameBytes = Math.Min(SessionPolicy.Default.FrameBytes, node.Codec.MaxFrameBytes),
             DeliveryTimeout = session.DeliveryTimeoutFor(peer),
-            MaxWaitBehindData = peer.RequestTimeout,
+            MaxWaitBehindData = Times.Min(peer.RequestTimeout, maxWait),
             TimerLateness = node.TimerLateness,
         };
     }

@@ -64,8 +64,8 @@ public sealed class ConservationTests : VirtualNetworkTest
     public void Bytes_over_all_peers_are_bounded_and_the_larger_queue_gives_way()
     {
         var settings = TestSettings.Of(Peer);
-        settings = settings with { Fallback = settings.Fallback with { MaxTotalBytes = 100_000 } };
-        var (a, _) = Joined(settings: settings);
+        var fallback = settings.Fallback with { MaxQueueBytes = 100_000, MaxTotalBytes = 100_000 };
+        var (a, _) = Joined(settings: settings with { Fallback = fallback });
         a.Circuits.AddPeer("c", VirtualNode.AddressOf("c"));
         Quarantine(a, B);
         Quarantine(a, "c");

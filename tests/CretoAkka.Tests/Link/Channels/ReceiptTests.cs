@@ -96,10 +96,10 @@ public sealed class ReceiptTests : VirtualNetworkTest
     public void A_message_larger_than_the_queue_is_refused()
     {
         var settings = TestSettings.Of(Peer);
-        var (a, _) = Joined(settings: settings with { Fallback = settings.Fallback with { MaxQueueBytes = 1000 } });
+        var (a, _) = Joined(settings: settings with { Fallback = settings.Fallback with { MaxQueueBytes = 1024 } });
         // The envelope that names the sender takes 40 bytes.
         Assert.Equal(
-            "A byte[] of 1540 bytes is larger than the peer's queue, which has 1000: raise"
+            "A byte[] of 1540 bytes is larger than the peer's queue, which has 1024: raise"
             + " creto.circuit-breaker.fallback.max-queue-bytes.",
             Refusal(a, new byte[1500]));
         Assert.Equal(new Sent(B), Receipt(a, new byte[500]));

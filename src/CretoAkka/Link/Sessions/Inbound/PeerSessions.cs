@@ -63,8 +63,8 @@ internal sealed class PeerSessions
     /// <summary>The number of sessions that have begun and not ended, when the active one last changed.</summary>
     public int Count { get; private set; }
 
-    // After this time, a sender has given up the messages that it could repeat. Its own limit may be the default.
-    private TimeSpan Retention => 2 * Times.Max(_node.Settings.Fallback.MaxQueueTime, QueuePolicy.Default.MaxAge);
+    // After twice this time, a sender has given up the messages that it could repeat. Its own limit may be the default.
+    private TimeSpan QueueTime => Times.Max(_node.Settings.Fallback.MaxQueueTime, QueuePolicy.Default.MaxAge);
 
     public bool IsActive(ulong nonce) => Active?.Nonce == nonce;
 
@@ -81,7 +81,7 @@ internal sealed class PeerSessions
     public void Propose(ulong nonce, long process, AgreedKeys? proof = null, string alias = "")
     {
         var now = _node.Clock.Now;
-        _records.FindAll(old => old.State == SessionState.Displaced && now - old.Since > Retention).ForEach(End);
+        _records.FindAll(old => old.State == SessionState.Displaced && (now - old.Since) / 2 > QueueTime).ForEach(End);
         if (CountBegun() > MaxDisplaced)
         {
             _node.MessageLog.Sessions.TooManySessions(_peer, MaxDisplaced + 1);
