@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Buffers.Text;
-using Akka.Actor;
 using CretoAkka.Payloads;
 
 namespace CretoAkka.References;
@@ -50,9 +49,6 @@ internal readonly record struct RouteEnvelope(int Serializer, ulong From, ulong 
             hash = unchecked((hash ^ c) * 0x100000001b3);
         return hash;
     }
-
-    /// <summary>Returns the hash of a path, ignoring its address.</summary>
-    public static ulong HashOf(ActorPath path) => HashOf("/" + string.Join('/', path.Elements));
 
     /// <summary>
     /// Returns whether a message from a peer is a reply, that is, addressed to an actor other than the target actor.

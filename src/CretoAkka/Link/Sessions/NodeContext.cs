@@ -63,6 +63,9 @@ internal sealed record NodeContext(
     /// <inheritdoc cref="DirectLanes"/>
     public required DirectLanes Lanes { get; init; }
 
+    /// <inheritdoc cref="Inbound.OpenPaths"/>
+    public required OpenPaths OpenPaths { get; init; }
+
     /// <summary>The target actors of this node that take no messages.</summary>
     public required StuckTargets StuckTargets { get; init; }
 

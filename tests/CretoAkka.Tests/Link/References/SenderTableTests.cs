@@ -21,7 +21,7 @@ public sealed class SenderTableTests : TestKit
     {
         _gate.Peer.Actor = TestActor;
         _codec = new((ExtendedActorSystem)Sys, maxBytes: 1000);
-        _table = new(_gate.Peer, () => ++_tokens, new(TimeProvider.System));
+        _table = new(_gate.Peer, () => ++_tokens, new(TimeProvider.System), isOpen: _ => true);
     }
 
     private int Senders => PrivateField.CountOf(_table, "_byToken");
