@@ -42,12 +42,18 @@ internal sealed class TransportLog(ILoggingAdapter log, TimeProvider time)
                 host);
     }
 
-    public void TooManyHeldFrames(Address peer)
+    /// <summary>Reports discarded frames. Healthy peers can reach the limit together, but none alone.</summary>
+    public void TooManyHeldFrames(Address peer, bool exceedsWindow)
     {
-        if (ShouldWarn(peer.Host, nameof(TooManyHeldFrames)))
+        if (exceedsWindow && ShouldWarn(peer.Host, nameof(exceedsWindow)))
             log.Warning(
-                "Dropped frames from {Host}, because too many wait for a message that Akka.Remote has not delivered. "
-                + "A peer sends them again. Block that host if it is no peer",
+                "Dropped frames from {Host}, because more than a session's window of them wait for a message that "
+                + "Akka.Remote has not delivered. Block that host if it is no peer",
+                peer.Host);
+        else if (!exceedsWindow && ShouldWarn(peer.Host, nameof(TooManyHeldFrames)))
+            log.Info(
+                "Dropped frames from {Host}, because too many of all hosts wait for messages that Akka.Remote has not "
+                + "delivered yet. A peer sends them again",
                 peer.Host);
     }
 

@@ -106,17 +106,67 @@ public sealed class DirectPathTests(Certificates certificates) : TransportTest(c
     }
 
     [Fact]
+    public async Task A_connection_gets_its_token_only_when_Akka_has_answered_it()
+    {
+        var node = await ListenAsync(Driver.Sockets);
+        DirectPaths.Of(node.Transport.System).IsEnabled = true;
+        var (near, far) = (await (await ListenAsync(Driver.Sockets)).DialAsync(node.Address), await node.AcceptAsync());
+        var likeLane = ByteString.CopyFrom(new byte[17]);
+
+        near.Write([ByteString.Empty, likeLane]);
+        await far.ReceivesAsync([likeLane]);
+
+        await far.DeliversToAsync(near);
+        Assert.Equal(17, (await near.ReceiveAsync()).Length);
+    }
+
+    [Fact]
+    public async Task The_connection_that_holds_the_most_frames_pays_for_the_limit_each_time()
+    {
+        var acceptor = await ListenAsync(Driver.Sockets);
+        var (stray, honest) = (await ConnectAsync(acceptor), await ConnectAsync(acceptor));
+
+        for (var sender = 1; sender <= 2; sender++)
+        {
+            var (never, lane) = (stray.LaneOf(sender)!.Value, honest.LaneOf(sender)!.Value);
+            await stray.HoldAsync(never, frames: 270);
+            await honest.HoldAsync(lane, frames: 20);
+            Open(honest, lane);
+            Open(stray, never);
+
+            Assert.Equal(20 * sender, _received.Count);
+        }
+        Assert.Contains("Block that host", Assert.Single(acceptor.Log.Messages), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Peers_that_reach_the_limit_together_are_not_accused()
+    {
+        var acceptor = await ListenAsync(Driver.Sockets);
+        List<(Ends Path, Lane Lane)> peers = [];
+
+        for (var i = 0; i < 8; i++)
+        {
+            var path = await ConnectAsync(acceptor);
+            peers.Add((path, path.LaneOf(sender: 1)!.Value));
+            await path.HoldAsync(peers[^1].Lane, frames: 50);
+        }
+
+        peers.ForEach(peer => Open(peer.Path, peer.Lane));
+        Assert.Equal(5 * 50, _received.Count);
+        Assert.Empty(acceptor.Log.Messages);
+    }
+
+    [Fact]
     public async Task Waiting_frames_are_limited_with_a_warning_and_their_memory_ends_with_the_connection()
     {
         var path = await ConnectAsync();
         var (lane, other) = (path.LaneOf(sender: 1)!.Value, path.LaneOf(sender: 2)!.Value);
-        path.Write(other, 99);
 
-        for (var i = 0; i < 300; i++)
-            Assert.True(path.Writer.TryWrite(lane.Number, 120_000, 0, static (frame, _) => frame.Clear()));
-        await path.SettleAsync();
+        await path.HoldAsync(lane, frames: 300);
+        await path.HoldAsync(other, frames: 1);
         Open(path, lane);
-        Assert.Equal(279, _received.Count);
+        Assert.Equal(20, _received.Count); // 279 fitted, and were dropped with the next one.
         Assert.Single(path.Log.Messages, line => line.Contains("Dropped frames", StringComparison.Ordinal));
         Assert.False(path.Acceptor.TryHold(DirectPaths.MaxHeldBytes));
 
@@ -172,9 +222,12 @@ public sealed class DirectPathTests(Certificates certificates) : TransportTest(c
     private void Open(Ends path, Lane lane) =>
         path.Acceptor.From(lane.Token)!.Open(lane.Number, frame => _received.Enqueue(frame.Span[0]));
 
-    private async Task<Ends> ConnectAsync(Driver acceptor = Driver.Sockets, bool isEnabled = true, string hocon = "")
+    private async Task<Ends> ConnectAsync(Driver acceptor = Driver.Sockets, bool isEnabled = true, string hocon = "") =>
+        await ConnectAsync(await ListenAsync(acceptor, hocon), isEnabled, hocon);
+
+    private async Task<Ends> ConnectAsync(BareTransport to, bool isEnabled = true, string hocon = "")
     {
-        var (from, to) = (await ListenAsync(Driver.Sockets, hocon), await ListenAsync(acceptor, hocon));
+        var from = await ListenAsync(Driver.Sockets, hocon);
         var (near, far) = await from.ConnectAsync(to);
         var node = to.Address.WithProtocol($"akka.{to.Address.Protocol}");
         var (dialler, accepting) = (DirectPaths.Of(from.Transport.System), DirectPaths.Of(to.Transport.System));
@@ -194,6 +247,14 @@ public sealed class DirectPathTests(Certificates certificates) : TransportTest(c
 
         public void Write(Lane lane, params byte[] frames) => Assert.All(
             frames, value => Assert.True(Writer.TryWrite(lane.Number, 1, value, static (to, from) => to[0] = from)));
+
+        /// <summary>Writes frames of 120 kB, and waits until they have arrived.</summary>
+        public Task HoldAsync(Lane lane, int frames)
+        {
+            for (var i = 0; i < frames; i++)
+                Assert.True(Writer.TryWrite(lane.Number, 120_000, 0, static (frame, _) => frame.Clear()));
+            return SettleAsync();
+        }
 
         /// <summary>Waits until both ends have handled all earlier frames.</summary>
         public async Task SettleAsync()
