@@ -72,7 +72,7 @@ internal sealed class HeldMessages
         var settings = _node.Settings.Fallback;
         if (hasStandIn && AwaitsStandIn)
             _grace = new(settings, now, settings.GracePeriod);
-        if (_account.IsCutOff == hasStandIn)
+        if (_account.IsCutOff != (!hasStandIn && now - _grace.Began >= QueueBudget.ShortPause))
             _account.Switch([]);
         var ofClosedPeer = settings.Sizes.BoundsOf(isPauseOver: false, isGraceOver: false);
         _forAnswers.Limit(hasStandIn ? ofClosedPeer : _grace.BoundsAt(now), now);
@@ -230,8 +230,7 @@ internal sealed class HeldMessages
     private void PublishStats(TimeSpan now)
     {
         Count();
-        while (_account.IsExceeded(now - _grace.Began)
-            && (_forAnswers.DropOldest(now) ?? _forRelays.DropOldest(now)) is not null)
+        while (_account.IsExceeded && (_forAnswers.DropOldest(now) ?? _forRelays.DropOldest(now)) is not null)
             Count();
         var ledger = _forAnswers.Ledger + _forRelays.Ledger;
         _standIns.AgedOut = _forAnswers.AgedOut; // First, so that a sender which sees the room also sees its cause.

@@ -22,6 +22,8 @@ internal sealed class QueueLimits(
     // Nothing tells a peer that is cut off that other queues need its memory, so it looks at the total this often.
     private static readonly TimeSpan TotalInterval = TimeSpan.FromSeconds(1);
 
+    private bool _isDroppingForTotal;
+
     /// <summary>The grace period of the present outage. Null while the circuit is closed.</summary>
     public GracePeriod? Grace { get; private set; }
 
@@ -29,7 +31,8 @@ internal sealed class QueueLimits(
 
     /// <summary>Returns when <see cref="Apply"/> must be called next, or null if nothing is scheduled.</summary>
     public TimeSpan? NextDue(TimeSpan now) => Times.Earliest(
-        Grace?.NextChange(now), account is { IsCutOff: true, HasDroppable: true } ? now + TotalInterval : null);
+        Grace?.NextChange(now),
+        account.HasDroppable && (account.IsCutOff || Grace is not null) ? now + TotalInterval : null);
 
     public void Enter(CircuitState state, TimeSpan now)
     {
@@ -42,7 +45,7 @@ internal sealed class QueueLimits(
     {
         var circuit = view.Circuit;
         var isCutOff = isStoppedActor || (Grace is not null && !circuit.AdmitsFreely);
-        if (account.IsCutOff != isCutOff)
+        if (account.IsCutOff != (isCutOff && Times.Since(Grace?.Began, now) >= QueueBudget.ShortPause))
             account.Switch(queue.Unreserved());
         var grace = circuit.Mode != CircuitMode.Quarantined ? Grace : null;
         var bounds = !isCutOff ? Settings.Sizes.BoundsOf(isPauseOver: false, isGraceOver: false)
@@ -57,9 +60,20 @@ internal sealed class QueueLimits(
         Choose(isStoppedActor, now);
         queue.LimitRelayed(RedirectedShare.MessagesOf(Settings), now);
         Count();
-        while (account.IsExceeded(Times.Since(Grace?.Began, now)) && queue.DropOldest(now) is not null)
+        _isDroppingForTotal = true;
+        while (account.IsExceeded && queue.DropOldest(now) is not null)
             Count();
+        _isDroppingForTotal = false;
     }
+
+    /// <summary>Returns the key of the limit for which the queue has just dropped a message.</summary>
+    public string LimitThatDropped(Pending<Outgoing> message) =>
+        _isDroppingForTotal ? "max-total-bytes"
+        : queue.IsCounted(message.EnqueuedAt)
+            && (message.Item.ObjectOrSelf is RelayedMessage
+                || queue.DroppableOf(message.Class).Messages >= Settings.MaxQueueSize) ? "max-queue-size"
+        : Settings.Sizes.QueueBytes < Settings.MaxTotalBytes ? "max-queue-bytes"
+        : "max-total-bytes";
 
     /// <summary>Updates this queue's contribution to the total bytes of all queues.</summary>
     public void Count() => account.Update(queue.Footprint, queue.ReservedFootprint, queue.Droppable);

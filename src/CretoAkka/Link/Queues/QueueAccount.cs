@@ -6,7 +6,6 @@ namespace CretoAkka.Queues;
 internal sealed class QueueAccount(QueueBudget budget)
 {
     private QueueUsage _reported;
-    private long _droppable;
 
     // The bytes of a broadcast count once: the first queue that gets them adds them, and the last queue that gives them
     // up subtracts them. These are the running corrections, for all queues and for those of closed peers.
@@ -16,13 +15,14 @@ internal sealed class QueueAccount(QueueBudget budget)
     /// <summary>Whether the queue gives way to the queues of closed peers.</summary>
     public bool IsCutOff { get; private set; }
 
-    /// <summary>Whether the queue has messages that may be dropped.</summary>
-    public bool HasDroppable => _droppable > 0;
+    /// <summary>The bytes of the messages that may be dropped, with their overhead.</summary>
+    public long Droppable { get; private set; }
 
-    /// <summary>Returns whether the queue must drop a message. Call <see cref="Update"/> first.</summary>
-    /// <param name="cutOffFor">How long the peer has been cut off. Ignored if it is not.</param>
-    public bool IsExceeded(TimeSpan cutOffFor) =>
-        budget.IsExceededBy(_droppable, _reported.Messages, IsCutOff ? cutOffFor : null);
+    /// <summary>Whether the queue has messages that may be dropped.</summary>
+    public bool HasDroppable => Droppable > 0;
+
+    /// <summary>Whether the queue must drop a message. Call <see cref="Update"/> first.</summary>
+    public bool IsExceeded => budget.IsExceededBy(this, _reported.Messages);
 
     /// <summary>Records that a droppable message has entered or left the queue.</summary>
     public void Share(Outgoing message, bool isWaiting)
@@ -52,10 +52,10 @@ internal sealed class QueueAccount(QueueBudget budget)
     /// <param name="messages">The number of messages that may be dropped.</param>
     public void Update(long footprint, long reserved, int messages)
     {
-        _droppable = footprint - reserved;
+        Droppable = footprint - reserved;
         var usage = new QueueUsage(
-            _droppable - _sharedWithAny,
-            (IsCutOff ? 0 : _droppable) - _sharedWithClosed,
+            Droppable - _sharedWithAny,
+            (IsCutOff ? 0 : Droppable) - _sharedWithClosed,
             reserved,
             Queues: footprint > 0 ? 1 : 0,
             ClosedQueues: HasDroppable && !IsCutOff ? 1 : 0,
@@ -63,7 +63,7 @@ internal sealed class QueueAccount(QueueBudget budget)
             messages,
             ClosedMessages: IsCutOff ? 0 : messages);
         if (usage != _reported)
-            budget.Change(_reported, usage);
+            budget.Change(this, _reported, usage);
         _reported = usage;
     }
 

@@ -112,8 +112,8 @@ public sealed class LostMessageTests : VirtualNetworkTest
             B, "new", new MessageTraits { Class = MessageClass.Critical, SupersedeKey = "view", Version = 2 });
         Network.Settle();
         Assert.Equal(
-            (1, "The queue of b was full (see creto.circuit-breaker.fallback). The oldest messages were dropped, those"
-                + " without a SupersedeKey first. SendAsync waits for room instead."),
+            (1, "The limit creto.circuit-breaker.fallback.max-queue-size was reached, so the queue of b dropped its"
+                + " oldest messages, those without a SupersedeKey first. SendAsync waits for room instead."),
             Only(dropped));
     }
 

@@ -27,8 +27,41 @@ public sealed class QueueBudgetTests
         AssertFits(Math.Max(Quarter / 768, (64 << 20) / 128), Automatic, isCutOff: false);
 
     [Fact]
-    public void A_peer_in_a_short_pause_has_the_room_of_a_closed_peer() =>
-        AssertFits(Math.Max(Quarter / 768, (64 << 20) / 128), Automatic, isCutOff: true, seconds: 4.9);
+    public void Only_the_largest_queue_pays_for_a_small_excess_and_every_one_above_its_share_for_a_large_one()
+    {
+        var budget = new QueueBudget(Automatic with { MaxTotalBytes = 32 << 20 });
+        var queues = Enumerable.Range(0, 20).Select(_ => new QueueAccount(budget)).ToList();
+        queues.ForEach(queue => queue.Update(1000, reserved: 0, 1));
+
+        Assert.Equal([], Paying(28, 3));
+        Assert.Equal([0], Paying(28, 7));
+        Assert.Equal([0, 1], Paying(28, 9));
+        Assert.Equal([1], Paying(5, 28));
+
+        IEnumerable<int> Paying(params long[] megabytes)
+        {
+            foreach (var (index, size) in megabytes.Index())
+                queues[index].Update(size << 20, reserved: 0, 100);
+            return Enumerable.Range(0, queues.Count).Where(index => queues[index].IsExceeded);
+        }
+    }
+
+    [Theory]
+    [InlineData(0, 64)]
+    [InlineData(4, 60)]
+    [InlineData(40, 48)]
+    public void Closed_peers_stay_within_a_total_that_is_set_beside_the_quarter_of_the_others(long cutOff, long room)
+    {
+        var budget = new QueueBudget(Automatic with { MaxTotalBytes = 64 << 20 });
+        var (closed, away) = (new QueueAccount(budget), new QueueAccount(budget));
+        away.Switch([]);
+        away.Update(cutOff << 20, reserved: 0, 100);
+
+        closed.Update(room << 20, reserved: 0, 100);
+        Assert.False(closed.IsExceeded);
+        closed.Update((room << 20) + 1000, reserved: 0, 100);
+        Assert.True(closed.IsExceeded);
+    }
 
     [Theory]
     [InlineData("auto", "1GiB", 64, 1024)]
@@ -70,14 +103,15 @@ public sealed class QueueBudgetTests
         closed.Update(many * 128L, reserved: 0, many);
         cutOff.Update(5000 * 128, reserved: 0, 5000);
 
-        Assert.False(cutOff.IsExceeded(TimeSpan.FromMinutes(1)));
+        Assert.False(cutOff.IsExceeded);
     }
 
     [Theory]
     [InlineData(false, 15, false)]
     [InlineData(false, 17, true)]
-    [InlineData(true, 1, true)]
-    public void Slow_peers_leave_a_quarter_of_the_automatic_total_for_a_restart(
+    [InlineData(true, 15, false)]
+    [InlineData(true, 17, true)]
+    public void Slow_peers_leave_a_quarter_of_the_total_for_a_restart(
         bool isTotalSet, long megabytes, bool isExceeded)
     {
         var small = Automatic with { MemoryBytes = 256 << 20 };
@@ -88,19 +122,19 @@ public sealed class QueueBudgetTests
         slow.Update(64 << 20, reserved: 0, 100);
         restarting.Update(megabytes << 20, reserved: 0, 100);
 
-        Assert.Equal(isExceeded, restarting.IsExceeded(TimeSpan.FromSeconds(30)));
+        Assert.Equal(isExceeded, restarting.IsExceeded);
     }
 
-    private static void AssertFits(long messages, FallbackSettings limits, bool isCutOff, double seconds = 5)
+    private static void AssertFits(long messages, FallbackSettings limits, bool isCutOff)
     {
         var account = new QueueAccount(new(limits));
         if (isCutOff)
             account.Switch([]);
 
         account.Update(messages * 128, reserved: 0, (int)messages);
-        Assert.False(account.IsExceeded(TimeSpan.FromSeconds(seconds)));
+        Assert.False(account.IsExceeded);
 
         account.Update((messages + 2) * 128, reserved: 0, (int)messages + 2);
-        Assert.True(account.IsExceeded(TimeSpan.FromSeconds(seconds)));
+        Assert.True(account.IsExceeded);
     }
 }

@@ -1,0 +1,68 @@
+using CretoAkka.Delivery.Tests.Support;
+
+namespace CretoAkka.Delivery.Tests.Backlogs;
+
+/// <summary>Node a sends its slow peer c far more than <c>max-total-bytes</c> holds.</summary>
+[Trait("Rule", "queues")]
+public sealed class SharedTotalTests : ThreeMembers
+{
+    private const string Fallback = "creto.circuit-breaker.fallback";
+    private const int Total = 4 << 20;
+
+    [Theory]
+    [InlineData(3, 50_000)] // More than a quarter of the total waits.
+    [InlineData(8, 10_000)]
+    public void The_largest_queue_pays_and_a_peer_that_pauses_twice_loses_nothing(int seconds, int bytes)
+    {
+        Start($"{Fallback}.max-total-bytes = {Total}", "abc");
+        Network.Wire("a", "c").Latency = Network.Wire("c", "a").Latency = Seconds(0.2);
+        var (large, small, sent) = (Block(300_000), Block(bytes), 0);
+
+        for (var pause = 0; pause < 2; pause++)
+        {
+            Flood(2);
+            B.IsPaused = true;
+            Flood(seconds);
+            B.IsPaused = false;
+        }
+        Drain();
+
+        Assert.Equal(sent, B.Received.Messages.Count);
+        Assert.All(
+            A.Warnings.Where(line => line.Contains("dropped", StringComparison.Ordinal)).DefaultIfEmpty(""),
+            line => Assert.Matches($"for c were dropped: The limit {Fallback}.max-total-bytes was reached", line));
+
+        void Flood(int duration)
+        {
+            for (var step = 0; step < 10 * duration; step++, sent++)
+            {
+                for (var i = 0; i < 20; i++)
+                    A.Circuits.Send("c", large);
+                A.Circuits.Send("b", small);
+                Pass(0.1);
+                Assert.InRange(Stats.QueuedBytes + A.Circuits.GetMessages("c").QueuedBytes, 0, 1.1 * Total);
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData("max-queue-size = 3, grace-period = 0s", "max-queue-size")]
+    [InlineData("max-queue-bytes = 4KiB", "max-queue-bytes")]
+    [InlineData("max-queue-bytes = 4KiB, grace-period = 0s", "max-queue-bytes")]
+    [InlineData("max-total-bytes = 4KiB", "max-total-bytes")]
+    [InlineData("max-total-bytes = 4KiB, grace-period = 0s", "max-total-bytes")]
+    public void The_log_names_the_limit_that_was_reached(string limits, string key)
+    {
+        Start($"{Fallback} {{ hold-while-open = on, {limits} }}");
+        CutUntilOpen();
+
+        for (var i = 0; i < 10; i++)
+            A.Circuits.Send("b", Block(1000));
+        Pass(2);
+
+        Assert.Contains(
+            $"The limit {Fallback}.{key} was reached, so the queue of b dropped",
+            Assert.Single(A.Warnings, line => line.Contains("were dropped", StringComparison.Ordinal)),
+            StringComparison.Ordinal);
+    }
+}
