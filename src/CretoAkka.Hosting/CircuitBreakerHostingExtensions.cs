@@ -24,8 +24,9 @@ public static class CircuitBreakerHostingExtensions
     /// <para>
     /// Call this method after <c>AddHocon</c> and <c>AddSetup</c>, because it completes the settings of Akka.Remote:
     /// it adds the defaults of <c>reference.conf</c>, and with signing keys also untrusted mode and the filter. The
-    /// start warns of later HOCON that these overrule. Call this method before <c>WithActors</c>, so that your actors
-    /// find the circuits' supervisor in the registry, under the key <see cref="PeerSupervisor"/>.
+    /// start warns of later HOCON that these overrule, and fails if <see cref="HoconAddMode.Replace"/> has discarded
+    /// them. Call this method before <c>WithActors</c>, so that your actors find the circuits' supervisor in the
+    /// registry, under the key <see cref="PeerSupervisor"/>.
     /// </para>
     /// <para>
     /// If a setting is wrong, the host fails to start with a <see cref="CretoConfigurationException"/> that holds one

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Hosting;
 using CretoAkka.Authentication;
+using CretoAkka.Configuration;
 
 namespace CretoAkka.Hosting.Tests;
 
@@ -11,6 +12,7 @@ public sealed class LaterHoconTests
     private const string Remoting =
         "akka { actor.provider = remote, remote.dot-netty.tcp { hostname = \"127.0.0.1\", port = 0 } }";
 
+    private const string Quiet = "akka { loglevel = OFF, stdout-loglevel = OFF }";
     private const string Timeout = "akka.remote.dot-netty.tcp.connection-timeout";
     private const string Paths = "akka.remote.trusted-selection-paths";
 
@@ -42,6 +44,30 @@ public sealed class LaterHoconTests
             .AddHocon($"{Timeout} = 8s, {Paths} = [\"/user/a\"]", HoconAddMode.Append)
             .WithCircuitBreakers()
             .AddHocon($"{Timeout} = 9s", HoconAddMode.Append)));
+
+    [Fact]
+    public async Task Hocon_that_replaces_the_defaults_stops_the_start_with_the_remedy()
+    {
+        var failure = await Record.ExceptionAsync(
+            () => Node.StartAsync((b, _) => b.WithCircuitBreakers().AddHocon(Quiet, HoconAddMode.Replace)));
+
+        var refusal = Assert.IsType<CretoConfigurationException>(failure.GetBaseException());
+        Assert.Matches("HoconAddMode.Replace has discarded .* before WithCircuitBreakers", refusal.Message);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Hocon_may_replace_all_others_if_it_comes_first_or_has_the_defaults(bool comesFirst)
+    {
+        var complete = CretoConfiguration.Reference.WithText(Quiet, "test").ToConfig();
+
+        await using var node = await Node.StartAsync((b, services) => _ = comesFirst
+            ? b.AddHocon(Quiet, HoconAddMode.Replace).WithCircuitBreakers()
+            : b.WithCircuitBreakers().AddHocon(complete, HoconAddMode.Replace));
+
+        Assert.False(node.System.Settings.Config.GetBoolean("akka.remote.use-passive-connections", true));
+    }
 
     // Returns the warnings and errors of the start.
     private static async Task<List<string>> StartAsync(Action<AkkaConfigurationBuilder> configure)
