@@ -116,6 +116,7 @@ public sealed class HostTests : HttpTest
         await using var receiver = await Server.StartAsync(app => app.UsePeerHints(), s => s.AddSingleton(Circuits));
         Virtual.Bring(Circuits.Self, CircuitState.Open); // Sender and receiver share these circuits.
         Pass(1);
+        Circuits.AddPeer(receiver.Peer);
         using var client = Client();
 
         await client.GetAsync(receiver.At("/health"));

@@ -18,7 +18,7 @@ public sealed class FeaturesTogetherTests
     [Fact]
     public async Task The_examples_for_calls_run_on_a_node_with_members()
     {
-        var examples = Examples("docs/calls.md")[..^2];
+        var examples = Examples("docs/calls.md")[..^3];
         var first = examples[0]
             .Replace("CretoConfiguration.Reference.ToConfig()", WithMembers, StringComparison.Ordinal);
 
@@ -33,10 +33,11 @@ public sealed class FeaturesTogetherTests
     public async Task The_example_for_HTTP_cuts_off_a_failing_server_on_a_node_with_members()
     {
         var port = NodeFiles.FreePort();
-        var example = Examples("docs/calls.md")[^2]
+        var example = Examples("docs/calls.md")[^3]
             .Replace("Create(\"node\")", $"Create(\"node\", {WithMembers})", StringComparison.Ordinal);
 
         var output = await RunAsync(Snippet.Joined([example, $$"""
+            var app = builder.Build();
             app.MapGet("/{any}", () => Microsoft.AspNetCore.Http.Results.StatusCode(500));
             app.Urls.Add("http://127.0.0.1:{{port}}");
             await app.StartAsync();
@@ -48,6 +49,28 @@ public sealed class FeaturesTogetherTests
             """]));
 
         Assert.Contains("trips: True", output);
+    }
+
+    [Fact]
+    public async Task In_the_example_for_hints_each_node_is_told_the_name_of_its_circuit_to_the_other()
+    {
+        var (one, two) = ($"127.0.0.1:{NodeFiles.FreePort()}", $"127.0.0.1:{NodeFiles.FreePort()}");
+        var program = Snippet.Joined([Examples("docs/calls.md")[^2].Replace("app.MapGet(", """
+            var circuits = CretoAkka.PeerCircuits.Get(app.Services.GetRequiredService<ActorSystem>());
+            app.Use((context, next) =>
+            {
+                var sender = Uri.UnescapeDataString($"{context.Request.Headers["Creto-Peer"]}");
+                Console.WriteLine($"a hint for {circuits.FindPeer(sender)?.Peer}");
+                return next(context);
+            });
+            app.MapGet(
+            """, StringComparison.Ordinal)]);
+
+        await using var first = program.Start(AppContext.BaseDirectory, $"http://{one}", $"http://{two}");
+        await using var second = program.Start(AppContext.BaseDirectory, $"http://{two}", $"http://{one}");
+
+        await first.SaysAsync($"a hint for {two}");
+        await second.SaysAsync($"a hint for {one}");
     }
 
     [Fact]
