@@ -68,6 +68,12 @@ internal sealed class InboundAuthenticator(
                 Handshake.Complete(session);
             return session.State == SessionState.Active || TryResume(session, frame);
         }
+        else if (session.State == SessionState.Proposed)
+        {
+            // A sender that has not noticed a restart pings under the nonce of its old session, which proposes that
+            // nonce with new keys. Its frames still have the old keys until it gets the answer.
+            anomalies.Increment(SessionAnomaly.WrongNonce);
+        }
         else
             Drop(AuthenticationFailure.Forged);
         return false;
