@@ -57,6 +57,7 @@ public sealed class FeaturesTogetherTests
         var (one, two) = ($"127.0.0.1:{NodeFiles.FreePort()}", $"127.0.0.1:{NodeFiles.FreePort()}");
         var program = Snippet.Joined([Examples("docs/calls.md")[^2].Replace("app.MapGet(", """
             var circuits = CretoAkka.PeerCircuits.Get(app.Services.GetRequiredService<ActorSystem>());
+            app.Services.GetRequiredService<IHttpClientFactory>().CreateClient("peers"); // This starts its checks.
             app.Use((context, next) =>
             {
                 var sender = Uri.UnescapeDataString($"{context.Request.Headers["Creto-Peer"]}");
