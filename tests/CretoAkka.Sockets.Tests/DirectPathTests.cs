@@ -171,9 +171,8 @@ public sealed class DirectPathTests(Certificates certificates) : TransportTest(c
         Assert.False(path.Acceptor.TryHold(DirectPaths.MaxHeldBytes));
 
         path.Near.Close();
-        await AdvanceUntilAsync(
-            Await.ThatAsync(() => path.Acceptor.TryHold(DirectPaths.MaxHeldBytes), "the memory is free"));
-        Assert.Null(path.Acceptor.From(lane.Token));
+        await AdvanceUntilAsync(Await.ThatAsync(() => path.Acceptor.From(lane.Token) is null, "the path has ended"));
+        Assert.True(path.Acceptor.TryHold(DirectPaths.MaxHeldBytes));
     }
 
     [Fact]
@@ -189,6 +188,34 @@ public sealed class DirectPathTests(Certificates certificates) : TransportTest(c
         Open(path, lane);
 
         Assert.Equal([1, 2], _received);
+    }
+
+    [Fact]
+    public async Task Akka_gets_a_heartbeat_whenever_only_direct_frames_have_arrived_for_a_while()
+    {
+        var path = await ConnectAsync();
+        var lane = path.LaneOf(sender: 1)!.Value;
+        Open(path, lane);
+
+        for (var count = 2; count <= 4; count += 2)
+        {
+            Time.Advance(TimeSpan.FromMilliseconds(100));
+            path.Write(lane, 1);
+            Assert.Equal([0x12, 0x02, 0x08, 0x03], (await path.Far.ReceiveAsync()).ToByteArray());
+            path.Write(lane, 2);
+            await Await.ThatAsync(() => _received.Count == count, "the frames have arrived");
+            await path.SettleAsync(); // This fails if another heartbeat comes first.
+        }
+    }
+
+    [Fact]
+    public async Task Akka_gets_no_heartbeat_on_a_connection_without_a_direct_path()
+    {
+        var path = await ConnectAsync(isEnabled: false);
+
+        Time.Advance(TimeSpan.FromSeconds(1));
+
+        await path.Near.DeliversToAsync(path.Far, 120_000, 120_000);
     }
 
     [Fact]
