@@ -24,16 +24,21 @@ public sealed class VanishedProcessTests : IDisposable
     public void Dispose() => _network.Dispose();
 
     [Fact]
-    public void The_connection_is_dropped_once_if_the_old_process_does_not_answer_for_three_seconds()
+    public void Each_time_the_connection_is_dropped_once_if_the_old_process_does_not_answer_for_three_seconds()
     {
-        _network.Wire("a", "b").IsCut = true;
-        _network.Pass(Seconds(20));
-        Assert.Empty(Drops);
+        for (var before = 0; before < 2; before++)
+        {
+            _network.Wire("a", "b").IsCut = true;
+            _network.Pass(Seconds(20));
+            Assert.Equal(before, Drops.Count());
 
-        var restartedAt = Restart();
-        _network.Pass(Seconds(20));
+            var restartedAt = Restart();
+            _network.Pass(Seconds(20));
 
-        Assert.InRange(Assert.Single(Drops) - restartedAt, Seconds(3), Seconds(3.1));
+            Assert.InRange(Assert.Single(Drops.Skip(before)) - restartedAt, Seconds(3), Seconds(3.1));
+            _network.Wire("a", "b").IsCut = false;
+            _network.Pass(Seconds(20));
+        }
     }
 
     [Fact]
@@ -90,15 +95,21 @@ public sealed class VanishedProcessTests : IDisposable
     }
 
     [Fact]
-    public void A_copy_does_not_cost_the_real_peer_its_connection_even_if_that_peer_hangs_later()
+    public void The_old_process_keeps_its_connection_beside_another_one_for_as_long_as_it_answers()
     {
         _network.Wire("b", "a").Loses = message => message is Hello;
-        _network.Pass(Seconds(5), GreetAsCopy);
+        for (var before = 0; before < 2; before++)
+        {
+            _network.Nodes["b"].IsPaused = false;
+            _network.Pass(Seconds(20), GreetAsCopy);
+            Assert.Equal(before, Drops.Count());
 
-        _network.Nodes["b"].IsPaused = true;
-        _network.Pass(Seconds(20), GreetAsCopy);
+            var silentAt = _network.Now;
+            _network.Nodes["b"].IsPaused = true;
+            _network.Pass(Seconds(20), GreetAsCopy);
 
-        Assert.Empty(Drops);
+            Assert.InRange(Assert.Single(Drops.Skip(before)) - silentAt, Seconds(3), Seconds(4));
+        }
     }
 
     [Fact]
