@@ -55,7 +55,7 @@ public sealed class PeerCircuitHandlerOptions
     /// </summary>
     /// <remarks>
     /// A handler cannot distinguish <see cref="HttpClient.Timeout"/> from any other cancellation. Set this value a
-    /// little below that timeout.
+    /// little below that timeout. It also applies to the silence after which a caller gives up a response's body.
     /// </remarks>
     public TimeSpan? CancellationFailsAfter
     {

@@ -22,7 +22,7 @@ internal sealed class Upload : IBodyObserver
     private Upload(HttpContent original, ClientCalls calls)
     {
         (_original, _calls) = (original, calls);
-        _observed = new ObservedContent(original, this);
+        _observed = new ObservedContent(original, this) { BuffersSource = true };
         if (IsOneWay(original.GetType()))
             _observed = new OneWayContent(_observed, this);
     }
@@ -77,6 +77,9 @@ internal sealed class Upload : IBodyObserver
             (_waited, _waitsSince) = (WaitedUntil(now), isWaiting ? now : null);
         }
     }
+
+    /// <inheritdoc/>
+    public void OnAbandoned(Exception? cancellation) => OnWaiting(isWaiting: false);
 
     /// <inheritdoc/>
     public void OnEnd(Exception? error)

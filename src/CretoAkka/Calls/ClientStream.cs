@@ -20,7 +20,9 @@ internal sealed class ClientStream(CircuitGate gate)
     public bool WantsResponse => !HasOutcome || (_isProbe &= IsInDoubt(gate.Circuit));
 
     /// <summary>Reports an outcome. After the first, only the successes of a probe count.</summary>
-    public void Report(Outcome outcome, bool isUnanswered = false, Exception? error = null)
+    public void Report(
+        Outcome outcome, bool isUnanswered = false, Exception? error = null,
+        FailureCause cause = FailureCause.Exception)
     {
         if (Interlocked.Exchange(ref _hasOutcome, 1) != 0 && !(outcome == Outcome.Success && WantsResponse))
             return;
@@ -29,7 +31,7 @@ internal sealed class ClientStream(CircuitGate gate)
             gate.Peer.HealthCheck?.OnCallSucceeded(_waitsSince);
             gate.Calls.OnAnswer(gate.Now);
         }
-        gate.Record(new(outcome, FailureCause.Exception)
+        gate.Record(new(outcome, cause)
         {
             Admission = new(gate.Circuit.Generation, Counter: null, HasPermit: false),
             StartedAt = _waitsSince,

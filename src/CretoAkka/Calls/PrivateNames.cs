@@ -14,6 +14,10 @@ internal static class PrivateNames
     // The error's type would not do, because the body may be the response of another connection.
     public const string WritesToHttp2Connection = "Http2Stream.SendDataAsync";
 
+    // These methods return only when they have read a whole JSON value.
+    public const string DeserializesJson = "JsonTypeInfo`1.DeserializeAsync";
+    public const string ParsesJson = "JsonDocument.ParseAsync";
+
     // A single header is above the client's limit.
     public const string HeaderDecodingError = "HPackDecodingException";
 

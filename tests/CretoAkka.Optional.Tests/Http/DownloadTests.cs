@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using System.Text.Json;
 using System.Threading.Channels;
 using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
@@ -114,6 +115,31 @@ public abstract class DownloadTests(int version) : BodyTest(version)
         _cuts.Writer.TryWrite(true);
 
         await Assert.ThrowsAnyAsync<IOException>(() => reading);
+        Assert.Equal(failures, Stats.Failures);
+    }
+
+    [Theory]
+    [InlineData(Sized, false, 1)]
+    [InlineData(Chunked, false, 0)]
+    [InlineData(Chunked, true, 1)]
+    public async Task A_body_that_is_given_up_after_a_silence_fails_if_its_end_was_awaited(
+        string path, bool isJson, int failures)
+    {
+        using var client = Client(Handler());
+        using var caller = new CancellationTokenSource();
+        using (var response = await OpenAsync(client, path))
+        {
+            var body = await response.Content.ReadAsStreamAsync();
+            await body.ReadExactlyAsync(new byte[4]);
+            var reading = isJson
+                ? JsonSerializer.DeserializeAsync<int>(body, HungBodyTests.Json, caller.Token).AsTask()
+                : body.CopyToAsync(Stream.Null, caller.Token);
+
+            Pass(1);
+            await caller.CancelAsync();
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => reading);
+        }
+
         Assert.Equal(failures, Stats.Failures);
     }
 

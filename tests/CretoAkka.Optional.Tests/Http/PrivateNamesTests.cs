@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Text;
+using System.Text.Json;
 using CretoAkka.Calls;
 using Grpc.Net.Client;
 
@@ -16,6 +17,8 @@ public sealed class PrivateNamesTests
     [InlineData(typeof(HttpClient), PrivateNames.SendsHttp2Body)]
     [InlineData(typeof(HttpClient), PrivateNames.SendsHttp3Body)]
     [InlineData(typeof(HttpClient), PrivateNames.WritesToHttp2Connection)]
+    [InlineData(typeof(JsonSerializer), PrivateNames.DeserializesJson)]
+    [InlineData(typeof(JsonSerializer), PrivateNames.ParsesJson)]
     [InlineData(typeof(GrpcChannel), PrivateNames.ReadsGrpcCredentials)]
     public void The_method_that_a_stack_trace_is_searched_for_exists(Type library, string name) => Assert.Contains(
         library.Assembly.GetTypes().SelectMany(type => type.GetMethods(All)),

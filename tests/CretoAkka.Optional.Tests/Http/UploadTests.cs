@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Http.Logging;
 
 namespace CretoAkka.Http.Tests;
 
@@ -122,11 +123,7 @@ public abstract class UploadTests(int version) : BodyTest(version)
         var sockets = new SocketsHttpHandler { UseProxy = false };
         foreach (var handler in new HttpMessageHandler[] { sockets, Handler() })
         {
-            var retry = new FuncHandler(async (_, send) =>
-            {
-                (await send()).Dispose();
-                return await send();
-            });
+            var retry = Retrying();
             retry.InnerHandler = handler;
             using var client = Client(retry);
             var content = Create(body, new MemoryStream("bytes"u8.ToArray()));
@@ -155,17 +152,57 @@ public abstract class UploadTests(int version) : BodyTest(version)
             return await send();
         });
         signer.InnerHandler = new SocketsHttpHandler { UseProxy = false };
-        var retry = new FuncHandler(async (_, send) =>
-        {
-            (await send()).Dispose();
-            return await send();
-        });
+        var retry = Retrying();
         retry.InnerHandler = new PeerCircuitHandler(Circuits) { InnerHandler = signer };
         using var client = Client(retry);
 
         using var response = await client.PostAsync("/echo", content);
 
         Assert.Contains("bytes", await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(Body.Stream)]
+    [InlineData(Body.Form)]
+    [InlineData(Body.Compressed)]
+    [InlineData(Body.Custom)]
+    public async Task A_logger_may_read_a_body_that_a_handler_then_retries(Body body)
+    {
+        var (source, logger) = (new Source(), new BodyLogger());
+        source.End();
+        await using var services = Services(_ => { }, more => more.AddHttpClient("peers").AddLogger(_ => logger)
+            .AddHttpMessageHandler(Retrying));
+        using var client = Client(services.GetRequiredService<IHttpMessageHandlerFactory>().CreateHandler("peers"));
+        var content = Create(body, source);
+
+        using var response = await client.PostAsync("/echo", content);
+
+        Assert.Equal((2, 2), (Server.Count("/echo"), logger.Bodies.Count));
+        Assert.NotEmpty(logger.Bodies[0]);
+        Assert.Equal(logger.Bodies[0], logger.Bodies[1]);
+        Assert.IsAssignableFrom(content.GetType(), response.RequestMessage!.Content);
+    }
+
+    [Fact]
+    public async Task A_retry_does_not_inherit_the_time_for_which_the_first_attempt_waited_for_its_body()
+    {
+        var retry = Retrying();
+        retry.InnerHandler = Handler();
+        using var client = Client(retry);
+        var source = new Source { IsSeekable = true };
+        Server.Hangs = true;
+        var upload = client.PostAsync("/echo", new StreamContent(source));
+        await source.IsWaiting;
+        Pass(1.8);
+        source.End();
+        await Server.ReceivesAsync("/echo");
+
+        Pass(0.3);
+        await Server.ReceivesAsync("/echo", times: 2);
+        Pass(2.1);
+
+        await Assert.ThrowsAsync<HttpRequestException>(() => upload);
+        Assert.Equal((1, 1), (Stats.Neutral, Stats.Failures));
     }
 
     [Theory]
@@ -219,6 +256,12 @@ public abstract class UploadTests(int version) : BodyTest(version)
             await context.Request.Body.CopyToAsync(context.Response.Body);
         });
     }
+
+    private static FuncHandler Retrying() => new(async (_, send) =>
+    {
+        await Record.ExceptionAsync(async () => (await send()).Dispose());
+        return await send();
+    });
 
     private static HttpContent Create(Body body, Stream source) => body switch
     {
@@ -298,13 +341,15 @@ public abstract class UploadTests(int version) : BodyTest(version)
 
         public override bool CanRead => true;
 
-        public override bool CanSeek => false;
+        public bool IsSeekable { get; init; }
+
+        public override bool CanSeek => IsSeekable;
 
         public override bool CanWrite => false;
 
-        public override long Length => throw new NotSupportedException();
+        public override long Length => IsSeekable ? _bytes.Length : throw new NotSupportedException();
 
-        public override long Position { get => _bytes.Position; set => throw new NotSupportedException(); }
+        public override long Position { get => _bytes.Position; set => _bytes.Position = value; }
 
         public void End() => _ended.SetResult();
 
@@ -335,6 +380,36 @@ public abstract class UploadTests(int version) : BodyTest(version)
             IsDisposed = true;
             base.Dispose(disposing);
         }
+    }
+
+    private sealed class BodyLogger : IHttpClientAsyncLogger
+    {
+        public List<byte[]> Bodies { get; } = [];
+
+        public async ValueTask<object?> LogRequestStartAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken = default)
+        {
+            Bodies.Add(await request.Content!.ReadAsByteArrayAsync(cancellationToken));
+            return null;
+        }
+
+        public ValueTask LogRequestStopAsync(
+            object? context, HttpRequestMessage request, HttpResponseMessage response, TimeSpan elapsed,
+            CancellationToken cancellationToken = default) => default;
+
+        public ValueTask LogRequestFailedAsync(
+            object? context, HttpRequestMessage request, HttpResponseMessage? response, Exception exception,
+            TimeSpan elapsed, CancellationToken cancellationToken = default) => default;
+
+        public object? LogRequestStart(HttpRequestMessage request) => throw new NotSupportedException();
+
+        public void LogRequestStop(
+            object? context, HttpRequestMessage request, HttpResponseMessage response, TimeSpan elapsed) =>
+            throw new NotSupportedException();
+
+        public void LogRequestFailed(
+            object? context, HttpRequestMessage request, HttpResponseMessage? response, Exception exception,
+            TimeSpan elapsed) => throw new NotSupportedException();
     }
 
     private sealed class CustomContent(Stream source) : HttpContent

@@ -19,8 +19,11 @@ internal sealed class PeerCalls(LatencyRecorder withoutKind)
     /// <inheritdoc cref="OverdueCalls"/>
     public OverdueCalls Overdue { get; } = new();
 
-    /// <summary>Whether the latest body of an HTTP response that was counted has been cut off.</summary>
-    public bool IsLatestBodyCutOff { get; set; }
+    /// <summary>Whether the latest body of an HTTP response that was counted was cut off, or hung.</summary>
+    public bool HasLatestBodyFailed { get; set; }
+
+    /// <summary>How long after its headers that body fell silent. Zero unless it hung.</summary>
+    public TimeSpan LatestBodyHungAt { get; set; }
 
     /// <summary>Records that the peer has answered a call.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
