@@ -86,6 +86,49 @@ public sealed class RenamedClientTests : TwoNodes
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Replies_that_wait_under_a_name_that_is_moved_or_removed_at_once_are_reported(bool isRemoved)
+    {
+        var other = Network.Start("c", hocon: "creto.node = worker");
+        SetRoundTrip(0.2);
+        for (var round = 1; round <= 2; round++)
+        {
+            A.Circuits.AddPeer("worker", VirtualNode.AddressOf("b"));
+            for (var i = 0; i < 5; i++)
+                _sender.Tell(-1);
+            Pass(0.05);
+
+            if (isRemoved)
+                A.Circuits.RemovePeer("worker");
+            else
+                A.Circuits.UpdatePeer("worker", VirtualNode.AddressOf("c"));
+            _sender.Tell(round);
+            Pass(70);
+
+            Assert.Equal(Enumerable.Range(1, round), Numbers);
+            Assert.Equal(round, A.Warnings.Count(line => line.StartsWith("5 ", StringComparison.Ordinal)));
+            A.Circuits.RemovePeer("worker");
+        }
+        Assert.Empty(other.Received.Messages);
+    }
+
+    [Fact]
+    public void A_reply_to_a_renamed_client_whose_process_has_ended_gets_no_warning()
+    {
+        A.Circuits.AddPeer("worker", VirtualNode.AddressOf("b"));
+        Pass(3);
+
+        B.Kill();
+        _sender.Tell(1);
+        Network.Start("b");
+        Pass(10);
+
+        Assert.Equal(1, A.Circuits.GetMessages("worker").Ledger.Superseded);
+        Assert.DoesNotContain(A.Warnings, line => line.Contains("dropped", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData("c")]
     [InlineData("gone")]
     public void A_peer_at_another_address_does_not_get_the_replies(string node)

@@ -10,9 +10,9 @@ namespace CretoAkka.Channels.Shutdown;
 
 /// <summary>
 /// One channel's part in a <see cref="ShutdownFlush"/>. A stopping node waits only for a peer whose circuit is closed
-/// or that has spoken since it was cut off, and only as long as the peer keeps acknowledging messages. Each stage waits
-/// only for the messages that came before it, because a busy link never becomes empty. Used only by the circuit's
-/// actor.
+/// or that has spoken since it was cut off, and only as long as the peer keeps acknowledging messages. A peer that is
+/// cut off but still connected gets one ping first. Each stage waits only for the messages that came before it, because
+/// a busy link never becomes empty. Used only by the circuit's actor.
 /// </summary>
 internal sealed class ShutdownDrain(ICircuitView view, SendQueue queue, TimeSpan keepAlive)
 {
@@ -29,6 +29,7 @@ internal sealed class ShutdownDrain(ICircuitView view, SendQueue queue, TimeSpan
     private (long Delivered, long Bytes, bool IsEstablished) _progress = NoProgress;
     private TimeSpan? _gaveUpAt;
     private bool _isLast;
+    private bool _hasPinged;
 
     /// <summary>Whether the shutdown is waiting for this channel.</summary>
     public bool IsRunning => _asker is not null;
@@ -91,9 +92,23 @@ internal sealed class ShutdownDrain(ICircuitView view, SendQueue queue, TimeSpan
             : isAwaited || (session is { IsEstablished: false } && !hasGivenUp);
         var isReached = view.Circuit.State == CircuitState.Closed
             || (view.Circuit.Mode == CircuitMode.Automatic && session is { IsTargetStuck: true });
-        var waits = (isReached || IsBack(queue.Grace?.Began, now)) && isAwaited;
+        var waits = (isReached || IsBack(queue.Grace?.Began, now) || IsTried(session, now)) && isAwaited;
         _gaveUpAt = waits ? _gaveUpAt : now;
         return waits;
+    }
+
+    // The outage may be over already. The next probe would show that, but it can be many seconds away.
+    private bool IsTried(OutboundSession? session, TimeSpan now)
+    {
+        if (_gaveUpAt is not null || view.Circuit.Mode != CircuitMode.Automatic
+            || session is not { IsEstablished: true, IsDisconnected: false })
+        {
+            return false;
+        }
+        if (!_hasPinged)
+            session.Ping(now);
+        _hasPinged = true;
+        return true;
     }
 
     private void RecordProgress(OutboundSession? session, TimeSpan now)
