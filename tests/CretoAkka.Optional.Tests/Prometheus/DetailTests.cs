@@ -42,16 +42,17 @@ public sealed class DetailTests
     }
 
     [Fact]
-    public async Task Shared_details_do_not_go_down_when_a_peer_leaves_and_its_other_series_go_with_it()
+    public async Task Shared_details_go_on_rising_when_a_peer_leaves_and_its_other_series_go_with_it()
     {
         using var world = new World(maxPeers: 2, detailedPeers: 0);
-        foreach (var peer in (string[])["a", "b", "beyond"])
-            world.Add(peer).Stats = new CircuitStats { Trips = 2, Neutral = 3 };
+        var peers = ((string[])["a", "b", "beyond"]).Select(name => world.Add(name)).ToList();
+        peers.ForEach(peer => peer.Stats = new CircuitStats { Trips = 2, Neutral = 3 });
         Assert.Equal("9", await world.Value(Neutral + "{peer_id=\"other\"}"));
 
         world.Metrics.Remove("a");
+        peers[1].Stats = new CircuitStats { Trips = 2, Neutral = 4 };
 
-        Assert.Equal("9", await world.Value(Neutral + "{peer_id=\"other\"}"));
+        Assert.Equal("10", await world.Value(Neutral + "{peer_id=\"other\"}"));
         Assert.Equal("2", await world.Value("circuit_breaker_trips_total{peer_id=\"other\"}"));
         Assert.Null(await world.Value("circuit_breaker_trips_total{peer_id=\"a\"}"));
         Assert.Equal("2", await world.Value("circuit_breaker_trips_total{peer_id=\"b\"}"));
