@@ -46,6 +46,35 @@ public sealed class SharedTotalTests : ThreeMembers
     }
 
     [Theory]
+    [InlineData(3)]
+    [InlineData(10)]
+    public void A_dead_peer_takes_no_room_from_a_burst_that_fits_also_after_a_flood(int secondsDead)
+    {
+        Start($"{Fallback}.max-total-bytes = {Total}", "abc");
+        var block = Block(100_000);
+        Send("b", 100);
+        Drain();
+        var before = B.Received.Messages.Count;
+        Pass(5);
+        C.Kill();
+        Network.PassUntil(() => A.Circuits.GetState("c") == Core.Circuits.CircuitState.Open, Seconds(5));
+        Send("c", 30);
+        Pass(secondsDead);
+
+        Send("b", 41);
+        Drain();
+
+        Assert.InRange(before, 1, 99);
+        Assert.Equal(41, B.Received.Messages.Count - before);
+
+        void Send(string peer, int blocks)
+        {
+            for (var i = 0; i < blocks; i++)
+                A.Circuits.Send(peer, block);
+        }
+    }
+
+    [Theory]
     [InlineData("max-queue-size = 3, grace-period = 0s", "max-queue-size")]
     [InlineData("max-queue-bytes = 4KiB", "max-queue-bytes")]
     [InlineData("max-queue-bytes = 4KiB, grace-period = 0s", "max-queue-bytes")]

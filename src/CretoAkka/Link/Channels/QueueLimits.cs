@@ -45,7 +45,8 @@ internal sealed class QueueLimits(
     {
         var circuit = view.Circuit;
         var isCutOff = isStoppedActor || (Grace is not null && !circuit.AdmitsFreely);
-        if (account.IsCutOff != (isCutOff && Times.Since(Grace?.Began, now) >= QueueBudget.ShortPause))
+        account.IsInShortPause = isCutOff && Times.Since(Grace?.Began, now) < QueueBudget.ShortPause;
+        if (account.IsCutOff != (isCutOff && !node.Queues.IsFlooded(now)))
             account.Switch(queue.Unreserved());
         var grace = circuit.Mode != CircuitMode.Quarantined ? Grace : null;
         var bounds = !isCutOff ? Settings.Sizes.BoundsOf(isPauseOver: false, isGraceOver: false)
@@ -62,7 +63,11 @@ internal sealed class QueueLimits(
         Count();
         _isDroppingForTotal = true;
         while (account.IsExceeded && queue.DropOldest(now) is not null)
+        {
             Count();
+            if (Grace is null && !isStoppedActor)
+                node.Queues.OnClosedPeerOverflowed(now);
+        }
         _isDroppingForTotal = false;
     }
 

@@ -15,6 +15,9 @@ internal sealed class QueueAccount(QueueBudget budget)
     /// <summary>Whether the queue gives way to the queues of closed peers.</summary>
     public bool IsCutOff { get; private set; }
 
+    /// <summary>Whether the peer has been cut off for less than <see cref="QueueBudget.ShortPause"/>.</summary>
+    public bool IsInShortPause { get; set; }
+
     /// <summary>The bytes of the messages that may be dropped, with their overhead.</summary>
     public long Droppable { get; private set; }
 

@@ -27,6 +27,10 @@ public sealed class QueueBudgetTests
         AssertFits(Math.Max(Quarter / 768, (64 << 20) / 128), Automatic, isCutOff: false);
 
     [Fact]
+    public void A_peer_in_a_short_pause_has_the_room_of_a_closed_peer() =>
+        AssertFits(Math.Max(Quarter / 768, (64 << 20) / 128), Automatic, isCutOff: true, isInShortPause: true);
+
+    [Fact]
     public void Only_the_largest_queue_pays_for_a_small_excess_and_every_one_above_its_share_for_a_large_one()
     {
         var budget = new QueueBudget(Automatic with { MaxTotalBytes = 32 << 20 });
@@ -47,20 +51,19 @@ public sealed class QueueBudgetTests
     }
 
     [Theory]
-    [InlineData(0, 64)]
-    [InlineData(4, 60)]
-    [InlineData(40, 48)]
-    public void Closed_peers_stay_within_a_total_that_is_set_beside_the_quarter_of_the_others(long cutOff, long room)
+    [InlineData(true, 7, false)]
+    [InlineData(true, 9, true)]
+    [InlineData(false, 1, true)]
+    public void A_burst_may_fill_a_total_that_is_set_but_a_short_pause_keeps_an_eighth(
+        bool isInShortPause, long megabytes, bool isExceeded)
     {
         var budget = new QueueBudget(Automatic with { MaxTotalBytes = 64 << 20 });
-        var (closed, away) = (new QueueAccount(budget), new QueueAccount(budget));
+        var (closed, away) = (new QueueAccount(budget), new QueueAccount(budget) { IsInShortPause = isInShortPause });
         away.Switch([]);
-        away.Update(cutOff << 20, reserved: 0, 100);
+        away.Update(megabytes << 20, reserved: 0, 100);
+        closed.Update(64 << 20, reserved: 0, 100);
 
-        closed.Update(room << 20, reserved: 0, 100);
-        Assert.False(closed.IsExceeded);
-        closed.Update((room << 20) + 1000, reserved: 0, 100);
-        Assert.True(closed.IsExceeded);
+        Assert.Equal((false, isExceeded), (closed.IsExceeded, away.IsExceeded));
     }
 
     [Theory]
@@ -109,9 +112,8 @@ public sealed class QueueBudgetTests
     [Theory]
     [InlineData(false, 15, false)]
     [InlineData(false, 17, true)]
-    [InlineData(true, 15, false)]
-    [InlineData(true, 17, true)]
-    public void Slow_peers_leave_a_quarter_of_the_total_for_a_restart(
+    [InlineData(true, 1, true)]
+    public void Slow_peers_leave_a_quarter_of_the_automatic_total_for_a_restart(
         bool isTotalSet, long megabytes, bool isExceeded)
     {
         var small = Automatic with { MemoryBytes = 256 << 20 };
@@ -125,9 +127,9 @@ public sealed class QueueBudgetTests
         Assert.Equal(isExceeded, restarting.IsExceeded);
     }
 
-    private static void AssertFits(long messages, FallbackSettings limits, bool isCutOff)
+    private static void AssertFits(long messages, FallbackSettings limits, bool isCutOff, bool isInShortPause = false)
     {
-        var account = new QueueAccount(new(limits));
+        var account = new QueueAccount(new(limits)) { IsInShortPause = isInShortPause };
         if (isCutOff)
             account.Switch([]);
 
