@@ -208,11 +208,12 @@ public sealed class OpenPathTests : ThreeMembers
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Messages_wait_for_a_node_that_has_yet_to_add_its_peers(bool addsThem)
+    [InlineData(true, "")]
+    [InlineData(true, "/user/log")]
+    [InlineData(false, "")]
+    public void Messages_wait_for_a_node_that_has_yet_to_add_its_peers(bool addsThem, string entry)
     {
-        Create(Network.Start("b"), "raft");
+        Create(Network.Start("b", hocon: $"{Setting} = [\"{entry}\"]"), "raft");
         Network.Start("a").Circuits.AddPeer("b", At("b", "/user/raft"));
         A.Circuits.Send("b", "early");
         Pass(3);
@@ -224,6 +225,29 @@ public sealed class OpenPathTests : ThreeMembers
 
         Assert.Equal(addsThem ? ["/user/raft: early"] : [], _got);
         Assert.Equal(!addsThem, A.Warnings.Any(line => line.Contains("has not opened", StringComparison.Ordinal)));
+        Assert.All(A.Warnings, line => Assert.Contains(Setting, line, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("b")] // The node itself.
+    [InlineData("c d")]
+    public void The_address_of_one_peer_opens_nothing_once_the_others_disagree(string others)
+    {
+        Create(Network.Start("b"), "raft", "store");
+        B.Circuits.AddPeer("a", At("a", "/user/store"));
+        Network.Start("a").Circuits.AddPeer("b", At("b", "/user/store"));
+        Pass(3);
+
+        foreach (var other in others.Split(' '))
+            B.Circuits.AddPeer(other, At(other, "/user/raft"));
+        Pass(1);
+        A.Circuits.Send("b", "write");
+        Drain(1);
+        A.Circuits.UpdatePeer("b", At("b", "/user/raft"));
+        A.Circuits.Send("b", "vote");
+        Drain(1);
+
+        Assert.Equal(["/user/raft: vote"], _got);
     }
 
     [Fact]
@@ -235,6 +259,7 @@ public sealed class OpenPathTests : ThreeMembers
         Pass(3);
 
         B.Circuits.RemovePeer("c");
+        Pass(2);
         A.Circuits.Send("b", "request");
         Drain(1);
 

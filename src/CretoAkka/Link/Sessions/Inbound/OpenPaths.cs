@@ -7,8 +7,8 @@ namespace CretoAkka.Sessions.Inbound;
 /// <summary>Decides which local actors a peer may name as the recipient of its messages. Thread-safe.</summary>
 /// <remarks>
 /// With keys, those are this node's target and the actors in <c>creto.session.open-paths</c>. The peer chooses the
-/// target of each frame, so this node must know its own: it is the path in its own address. A node that does not list
-/// its address is taken to be built like the other members.
+/// target of each frame, so this node must know its own: it is the path in its own address. A node that has no address
+/// for itself is taken to be built like most other members. One of them may have chosen its own address.
 /// </remarks>
 /// <param name="self">The name of this node.</param>
 /// <param name="hasKeys">Without keys, every path is open, because anybody can reach it through Akka.Remote.</param>
@@ -24,8 +24,7 @@ internal sealed class OpenPaths(PeerId self, bool hasKeys, Func<CretoSettings> s
     private Tuple<string, string>? _own; // This node's address, and its path.
 
     /// <summary>Whether nothing names this node's target yet, because it may still be adding its peers.</summary>
-    public bool IsTargetUnknown =>
-        hasKeys && OwnTarget is null && settings().Session.OpenPaths.IsEmpty && !replicas.Any(HasTarget);
+    public bool IsTargetUnknown => hasKeys && OwnTarget is null && !replicas.Any(HasTarget);
 
     private string? OwnTarget
     {
@@ -40,14 +39,21 @@ internal sealed class OpenPaths(PeerId self, bool hasKeys, Func<CretoSettings> s
     }
 
     /// <summary>Returns whether peers may send to a path.</summary>
-    public bool Contains(string path) => !hasKeys || IsTarget(path) || IsListed(path);
+    public bool Contains(string path) => !hasKeys || IsListed(path) || IsTarget(path);
 
     // The other local actors among the peers own sockets, and peers without a session may be any service.
     private static bool HasTarget(Peer peer) => peer.IsPinged || (peer.IsSelf && peer.TakesMessages);
 
     private bool IsTarget(string path) => OwnTarget is { } own ? path == own : path == UsualTarget || IsOfReplica(path);
 
-    private bool IsOfReplica(string path) => replicas.Any(peer => HasTarget(peer) && peer.Target == path);
+    private bool IsOfReplica(string path)
+    {
+        var known = replicas.Where(HasTarget).ToList();
+        if (known.Find(peer => peer.IsSelf) is { } own)
+            return own.Target == path;
+        var votes = known.Count(peer => peer.Target == path);
+        return votes > 0 && known.CountBy(peer => peer.Target!).All(other => other.Value <= votes);
+    }
 
     private bool IsListed(string path)
     {
