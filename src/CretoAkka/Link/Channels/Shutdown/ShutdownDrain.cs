@@ -30,6 +30,7 @@ internal sealed class ShutdownDrain(ICircuitView view, SendQueue queue, TimeSpan
     private TimeSpan? _gaveUpAt;
     private bool _isLast;
     private bool _hasPinged;
+    private bool _awaitsPing;
 
     /// <summary>Whether the shutdown is waiting for this channel.</summary>
     public bool IsRunning => _asker is not null;
@@ -44,7 +45,7 @@ internal sealed class ShutdownDrain(ICircuitView view, SendQueue queue, TimeSpan
         (_asker, _stageEnd, _deadline) = (asker, null, view.Now + request.Timeout);
         if (request.IsLast && !_isLast)
             _progress = NoProgress; // The actors may have needed long to stop.
-        _isLast = request.IsLast;
+        (_isLast, _awaitsPing) = (request.IsLast, request.AwaitsPings);
         _timer?.Cancel();
         _timer = context.System.Scheduler.ScheduleTellRepeatedlyCancelable(
             CheckInterval, CheckInterval, context.Self, new CheckDue(), context.Self);
@@ -55,9 +56,10 @@ internal sealed class ShutdownDrain(ICircuitView view, SendQueue queue, TimeSpan
     {
         if (!IsStageOver(view.Now))
         {
-            if (ShouldWait(session, view.Now))
+            if (!ShouldWait(session, view.Now))
+                queue.EndAll(PendingOutcome.ShutDown);
+            else if (_awaitsPing || IsReached(session, view.Now))
                 return;
-            queue.EndAll(PendingOutcome.ShutDown);
         }
         Complete();
     }
@@ -90,12 +92,14 @@ internal sealed class ShutdownDrain(ICircuitView view, SendQueue queue, TimeSpan
         isAwaited = _isLast
             ? isAwaited && !hasGivenUp && !queue.IsStoppedActor && session is not { IsDisconnected: true }
             : isAwaited || (session is { IsEstablished: false } && !hasGivenUp);
-        var isReached = view.Circuit.State == CircuitState.Closed
-            || (view.Circuit.Mode == CircuitMode.Automatic && session is { IsTargetStuck: true });
-        var waits = (isReached || IsBack(queue.Grace?.Began, now) || IsTried(session, now)) && isAwaited;
+        var waits = (IsReached(session, now) || IsTried(session, now)) && isAwaited;
         _gaveUpAt = waits ? _gaveUpAt : now;
         return waits;
     }
+
+    private bool IsReached(OutboundSession? session, TimeSpan now) => view.Circuit.State == CircuitState.Closed
+        || (view.Circuit.Mode == CircuitMode.Automatic && session is { IsTargetStuck: true })
+        || IsBack(queue.Grace?.Began, now);
 
     // The outage may be over already. The next probe would show that, but it can be many seconds away.
     private bool IsTried(OutboundSession? session, TimeSpan now)

@@ -70,7 +70,7 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
             .. preparation,
             () => Request(circuits, begin),
             () => Request([router], begin),
-            () => Request(circuits, begin),
+            () => Request(circuits, begin with { AwaitsPings = true }),
         ]);
         _asker = asker;
         Receive<object>(answer => answer is Done or ActorIdentity, _ =>
@@ -171,7 +171,11 @@ internal sealed class ShutdownFlush : ReceiveActor, IWithTimers
     /// <summary>The node is stopping: send queued messages now, and end those that cannot be sent.</summary>
     /// <param name="Timeout">How long the shutdown waits at most for the queued messages to be sent.</param>
     /// <param name="IsLast">Whether this is the second flush, which stops the application's actors first.</param>
-    internal sealed record Begin(TimeSpan Timeout, bool IsLast = false) : ChannelProtocol.IChannelMessage;
+    internal sealed record Begin(TimeSpan Timeout, bool IsLast = false) : ChannelProtocol.IChannelMessage
+    {
+        /// <summary>Whether to wait for a peer that is cut off. That must take no time from any other stage.</summary>
+        public bool AwaitsPings { get; init; }
+    }
 
     /// <summary>The flush is complete.</summary>
     internal sealed record Done : ILocalMessage, IDeadLetterSuppression;
