@@ -64,9 +64,11 @@ internal sealed class TransportLog(ILoggingAdapter log, TimeProvider time)
             log.Debug("The connection with {Host}:{Port} has ended: {Cause}", peer.Host, peer.Port, failure.Message);
         else if (ShouldWarn(peer.Host, failure.GetType().Name))
             log.Warning(
-                "Closed the connection with {Host}:{Port}: {Cause}. Check that both nodes have the same "
-                + "maximum-frame-size, byte-order and enable-ssl",
-                peer.Host, peer.Port, failure.Message.TrimEnd('.'));
+                "Closed the connection with {Host}:{Port}: {Cause}. {Advice}",
+                peer.Host, peer.Port, failure.Message.TrimEnd('.'),
+                failure is OutOfMemoryException
+                    ? "Give this node more memory"
+                    : "Check that both nodes have the same maximum-frame-size, byte-order and enable-ssl");
     }
 
     public void NoAcknowledgement(Address peer, TimeSpan timeout)

@@ -34,17 +34,6 @@ internal sealed class CollectionConverters : JsonConverterFactory
 
     private static bool Accepts<T>(Type declared) => declared.IsAssignableFrom(typeof(T));
 
-    // A member of an interface type promises no order, whatever collection it holds.
-    private static void CheckComparer<T>(Type declared, IComparer<T>? comparer)
-    {
-        if (comparer is not null && !declared.IsInterface && !Comparer<T>.Default.Equals(comparer))
-            throw new ObstacleException(
-                new Flaw("it has a sorted collection whose comparer would be lost", "use the default comparer")
-                {
-                    DefeatsAkka = true,
-                });
-    }
-
     // The default order of strings depends on the culture, so two keys of the sender can be one key here.
     private static TCollection Whole<TCollection, T>(ICollection<T> read, int count) =>
         read.Count == count ? (TCollection)read : throw new JsonException("It has two keys that are equal.");
@@ -52,6 +41,8 @@ internal sealed class CollectionConverters : JsonConverterFactory
     private sealed class OfSet<TSet, T> : JsonConverter<TSet>
         where TSet : IEnumerable<T>
     {
+        private readonly bool _isSorted = MemberTypes.IsSorted(typeof(TSet));
+
         public override TSet Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
         {
             var items = JsonSerializer.Deserialize<List<T>>(ref reader, options)!;
@@ -60,8 +51,7 @@ internal sealed class CollectionConverters : JsonConverterFactory
 
         public override void Write(Utf8JsonWriter writer, TSet value, JsonSerializerOptions options)
         {
-            CheckComparer(
-                typeof(TSet), (value as SortedSet<T>)?.Comparer ?? (value as ImmutableSortedSet<T>)?.KeyComparer);
+            Comparers.Note<T>(value, _isSorted);
             JsonSerializer.Serialize<IEnumerable<T>>(writer, value, options);
         }
 
@@ -78,6 +68,8 @@ internal sealed class CollectionConverters : JsonConverterFactory
         where TMap : IEnumerable<KeyValuePair<TKey, TValue>>
         where TKey : notnull
     {
+        private readonly bool _isSorted = MemberTypes.IsSorted(typeof(TMap));
+
         public override TMap Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
         {
             var entries = JsonSerializer.Deserialize<Entries<TKey, TValue>>(ref reader, options)!;
@@ -87,13 +79,7 @@ internal sealed class CollectionConverters : JsonConverterFactory
         // The wrapper is no type of this factory, so System.Text.Json writes it itself.
         public override void Write(Utf8JsonWriter writer, TMap value, JsonSerializerOptions options)
         {
-            CheckComparer(typeof(TMap), value switch
-            {
-                SortedDictionary<TKey, TValue> sorted => sorted.Comparer,
-                SortedList<TKey, TValue> sorted => sorted.Comparer,
-                ImmutableSortedDictionary<TKey, TValue> sorted => sorted.KeyComparer,
-                _ => null,
-            });
+            Comparers.Note<TKey>(value, _isSorted);
             var entries = value as IDictionary<TKey, TValue> ?? value.ToDictionary(KeyedComparer<TKey>.Instance);
             JsonSerializer.Serialize(writer, new ReadOnlyDictionary<TKey, TValue>(entries), options);
         }

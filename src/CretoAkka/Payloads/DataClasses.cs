@@ -17,9 +17,6 @@ namespace CretoAkka.Payloads;
 /// </remarks>
 internal static class DataClasses
 {
-    private const BindingFlags Declared =
-        BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
-
     private static readonly ConditionalWeakTable<Type, StrongBox<Admission>> Known = [];
     private static readonly IJsonTypeInfoResolver Contracts = MemberContract.Resolver(static _ => Obstacles.None);
 
@@ -61,16 +58,14 @@ internal static class DataClasses
         }
     }
 
-    private static bool HasFinalizer(Type type) => type != typeof(object)
-        && (type.GetMethod("Finalize", Declared, []) is not null || HasFinalizer(type.BaseType!));
+    private static bool HasFinalizer(Type type) =>
+        StateFields.MembersOf(type).Any(one => one.Name == "Finalize" && one.DeclaringType != typeof(object));
 
-    private static bool MayOnlyStore(Type type) => HasOnlySimpleSetters(type)
-        && type.GetConstructors(Declared).Any(constructor => FieldStores.Of(constructor) is not null);
-
-    private static bool HasOnlySimpleSetters(Type type) => type == typeof(object)
-        || (type.GetProperties(Declared).All(
-                property => property.SetMethod is not { IsAbstract: false } set || FieldStores.Of(set) is not null)
-            && HasOnlySimpleSetters(type.BaseType!));
+    private static bool MayOnlyStore(Type type) =>
+        StateFields.MembersOf(type).OfType<PropertyInfo>().All(
+            property => property.SetMethod is not { IsAbstract: false } set || FieldStores.Of(set) is not null)
+        && StateFields.MembersOf(type).OfType<ConstructorInfo>().Any(
+            constructor => constructor.DeclaringType == type && FieldStores.Of(constructor) is not null);
 
     private static bool HasShapeOfData(Type type) => !type.IsAssignableTo(typeof(IDisposable))
         && !type.IsAssignableTo(typeof(IAsyncDisposable))
@@ -98,13 +93,14 @@ internal static class DataClasses
 
     // Akka's default serializer has more ways to hold a member back, such as [IgnoreDataMember], and runs callbacks.
     private static bool WouldAkkaSend(Type type, List<JsonPropertyInfo> members) =>
-        AkkaState.ContractOf(type) is { Converter: null, OnSerializingCallbacks: [], OnDeserializedCallbacks: [] } akka
+        MessageHooks.AkkaContractOf(type)
+            is { Converter: null, OnSerializingCallbacks: [], OnDeserializedCallbacks: [] } akka
         && !akka.Properties.Where(one => one is not { Ignored: false, ShouldSerialize: null, GetIsSpecified: null })
             .Any(held => members.Exists(member => ((MemberInfo)member.AttributeProvider!).Name == held.UnderlyingName));
 
     // Classes that only store have always traveled with these callbacks and converters, and so they still do.
     private static bool HasNoHooks(Type type) =>
-        AkkaState.ContractOf(type) is
+        MessageHooks.AkkaContractOf(type) is
         {
             ItemConverter: null, OnDeserializingCallbacks: [], OnSerializedCallbacks: [], OnErrorCallbacks: [],
         } akka

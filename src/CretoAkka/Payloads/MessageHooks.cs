@@ -9,13 +9,15 @@ namespace CretoAkka.Payloads;
 /// </summary>
 internal static class MessageHooks
 {
+    private static readonly DefaultContractResolver Contracts = new();
+
     [ThreadStatic]
     private static bool _areSkipped;
 
     /// <summary>Adds the methods with attributes to a contract, which already has those of the interfaces.</summary>
     public static void Add(JsonTypeInfo type)
     {
-        if (AkkaContractOf(type.Type) is not { } akka)
+        if (MemberTypes.IsOfFramework(type.Type) || AkkaContractOf(type.Type) is not { } akka)
             return;
         type.OnSerializing += All(akka.OnSerializingCallbacks);
         type.OnSerialized += All(akka.OnSerializedCallbacks);
@@ -41,8 +43,18 @@ internal static class MessageHooks
         }
     }
 
-    private static JsonObjectContract? AkkaContractOf(Type type) =>
-        MemberTypes.IsOfFramework(type) ? null : AkkaState.ContractOf(type);
+    /// <summary>Returns how Akka's serializer treats the members of a type, or null if it writes no members.</summary>
+    public static JsonObjectContract? AkkaContractOf(Type type)
+    {
+        try
+        {
+            return Contracts.ResolveContract(type) as JsonObjectContract;
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return null; // Akka cannot write this type, but JSON may.
+        }
+    }
 
     private static Action<object>? All(IList<SerializationCallback> callbacks) =>
         callbacks.Count == 0 ? null : message =>

@@ -45,6 +45,12 @@ internal sealed record Obstacles(ImmutableList<Flaw> Flaws, ImmutableList<Type> 
 /// <param name="Fix">The change to the application that removes the flaw, as an imperative. Null if none.</param>
 internal sealed record Flaw(string Clause, string? Fix = null)
 {
+    /// <summary>A set or a dictionary would behave differently at the receiver.</summary>
+    public static readonly Flaw LostComparer = new(
+        "it has a set or a dictionary whose comparer would be lost",
+        "use the default comparer, or let the message's constructor copy the collection with your comparer")
+    { DefeatsAkka = true };
+
     /// <summary>Returns the flaw of a null that the declaration of its field does not allow.</summary>
     public static Flaw OfNull(string what) =>
         new($"{what} is null although its type has no '?'", "add the '?' on all nodes, or send no null");

@@ -30,6 +30,39 @@ public sealed class BacklogMemoryTests : TwoNodes
             Enumerable.Range(0, Count), B.Received.Messages.Cast<Batch>().Select(batch => batch.Number).Order());
     }
 
+    [Theory]
+    [InlineData(false, "on")]
+    [InlineData(true, "on")]
+    [InlineData(false, "off")]
+    public void Small_waiting_messages_keep_no_large_buffers_alive_also_in_a_second_outage(
+        bool isSubstitutable, string session)
+    {
+        Start($"creto.circuit-breaker {{ peers.b.session = {session}, fallback.hold-while-open = on }}");
+        A.Circuits.RegisterMessage<Vote>();
+        B.Circuits.RegisterMessage<Vote>();
+        for (var outage = 1; outage <= 2; outage++)
+        {
+            A.Circuits.ReportEvidence("b", Quorums.EvidenceKind.Equivocation);
+
+            var blocks = Enumerable.Range(0, 200).Select(SendVote).ToList();
+            Network.Settle();
+            GC.Collect();
+            Assert.InRange(blocks.Count(block => block.IsAlive), 0, 20);
+
+            A.Circuits.ReleaseQuarantine("b");
+            A.Circuits.Reset("b");
+            Pass(10);
+            Assert.Equal(200 * outage, B.Received.Messages.OfType<Vote>().Count());
+        }
+
+        WeakReference SendVote(int number)
+        {
+            var vote = new Vote(number) { Block = new byte[1000] };
+            A.Circuits.Send("b", vote, new() { Substitutable = isSubstitutable });
+            return new(vote.Block);
+        }
+    }
+
     [Fact]
     public void The_event_for_a_dropped_message_of_a_backlog_has_a_copy_of_it()
     {
@@ -132,6 +165,12 @@ public sealed class BacklogMemoryTests : TwoNodes
         }
         Network.Settle();
         return objects;
+    }
+
+    public sealed record Vote(int Number)
+    {
+        [Newtonsoft.Json.JsonIgnore]
+        public byte[]? Block { get; init; }
     }
 
     public sealed record Batch

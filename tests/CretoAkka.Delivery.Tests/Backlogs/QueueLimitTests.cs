@@ -138,6 +138,8 @@ public sealed class QueueLimitTests : TwoNodes
             A.Circuits.Broadcast(new byte[1_000_000]);
         SendMegabytes("c", isBroadcast ? 0 : 18);
         Pass(1.1);
+        Assert.InRange(Stats.Queued, 4, 5); // A quarter, until it is clear that this is no flood.
+        Pass(5);
 
         Assert.All("cd", name => Assert.Equal(0, A.Circuits.GetMessages($"{name}").Ledger.Overflowed));
         Assert.InRange(Stats.Bulk.Waiting, 1, 3);

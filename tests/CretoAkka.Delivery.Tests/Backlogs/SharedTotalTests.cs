@@ -48,6 +48,32 @@ public sealed class SharedTotalTests : ThreeMembers
     [Theory]
     [InlineData(3)]
     [InlineData(10)]
+    public void A_flood_that_rises_slowly_costs_a_peer_nothing_that_paused_before_it(int seconds)
+    {
+        Start($"{Fallback}.max-total-bytes = {Total}", "abc");
+        Network.Wire("a", "c").Latency = Network.Wire("c", "a").Latency = Seconds(0.2);
+        var block = Block(50_000);
+        B.IsPaused = true;
+        Pass(seconds);
+        for (var i = 0; i < 18; i++)
+            A.Circuits.Send("b", block, new() { Class = Core.Queues.MessageClass.Bulk });
+
+        for (var step = 0; step < 150; step++)
+        {
+            for (var i = 0; i < 10 + (step / 2); i++)
+                A.Circuits.Send("c", block);
+            Pass(0.1);
+        }
+        B.IsPaused = false;
+        Drain();
+
+        Assert.NotEqual(0, A.Circuits.FindPeer("c")!.LostMessages);
+        Assert.Equal(18, B.Received.Messages.Count);
+    }
+
+    [Theory]
+    [InlineData(3)]
+    [InlineData(10)]
     public void A_dead_peer_takes_no_room_from_a_burst_that_fits_also_after_a_flood(int secondsDead)
     {
         Start($"{Fallback}.max-total-bytes = {Total}", "abc");

@@ -1,13 +1,16 @@
 namespace CretoAkka.Tests.Payloads;
 
-/// <summary>If an accessor changes a message, the refusal names that accessor, and not the field behind it.</summary>
+/// <summary>If an accessor changes a message, the refusal says which field would differ.</summary>
 public sealed class AccessorAdviceTests : CodecTest
 {
-    public static TheoryData<object> Computing =>
-    [
-        new InGetter { Value = 2 }, new InSetter { Value = 2 }, new OfParameter(2),
-        new OverOthers { Low = 1, High = 2 },
-    ];
+    public static TheoryData<object> Computing => [new InGetter { Value = 2 }, new InSetter { Value = 2 }];
+
+    [Fact]
+    public void An_accessor_over_other_fields_is_refused_with_the_field_that_it_changes()
+    {
+        Assert.Contains("the field 'value' of", Refusal(new OfParameter(2)), StringComparison.Ordinal);
+        Assert.Contains("the field 'Low' of", Refusal(new OverOthers { Low = 1, High = 2 }), StringComparison.Ordinal);
+    }
 
     [Theory]
     [MemberData(nameof(Computing))]

@@ -8,6 +8,11 @@ public sealed class ChangedMessageTests : CodecTest
 {
     private static readonly Vote Old = new(7, "x");
 
+    protected override IEnumerable<Type> Known =>
+    [
+        .. base.Known, typeof(Holder<byte[]>), typeof(Holder<long>), typeof(Holder<double>), typeof(Holder<DayOfWeek>),
+    ];
+
     [Fact]
     public void A_nullable_parameter_can_be_added_or_removed()
     {
@@ -39,6 +44,29 @@ public sealed class ChangedMessageTests : CodecTest
     [Fact]
     public void A_renamed_field_that_may_be_missing_arrives_as_its_default() =>
         Assert.Equal(new Renamed(null), ReadAs<Renamed>(Old));
+
+    [Fact]
+    public void A_renamed_field_arrives_if_it_keeps_its_name_on_the_wire()
+    {
+        var old = new Holder<long>(7);
+
+        Assert.Equal(new Aliased(7), ReadAs<Aliased>(old));
+        Assert.Equal(old, ReadAs<Holder<long>>(new Aliased(7)));
+    }
+
+    [Theory]
+    [InlineData(16)]
+    [InlineData(32)]
+    [InlineData(4096)]
+    public void Bytes_never_arrive_as_a_number(int length)
+    {
+        var old = new Holder<byte[]>(new byte[length]);
+
+        Assert.Null(ReadAs<Holder<long>>(old));
+        Assert.Null(ReadAs<Holder<double>>(old));
+        Assert.Null(ReadAs<Holder<DayOfWeek>>(old));
+        Assert.Null(ReadAs<Holder<byte[]>>(new Holder<long>(6)));
+    }
 
     [Fact]
     public void A_renamed_type_is_refused() =>
@@ -76,4 +104,8 @@ public sealed class ChangedMessageTests : CodecTest
     {
         public int Term { get; init; }
     }
+
+    private sealed record Holder<T>(T Id);
+
+    private sealed record Aliased([property: JsonPropertyName("Id")] long Index = 0);
 }

@@ -1,12 +1,13 @@
 using System.Reflection;
 using System.Reflection.Emit;
+using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 using CretoAkka.Payloads;
 using CsCheck;
 
 namespace CretoAkka.Tests.Payloads;
 
-/// <summary>Classes and structs that are generated with fields and properties of every kind.</summary>
+/// <summary>Classes and structs that are generated with own, inherited and nested state of every kind.</summary>
 [Trait("Rule", "failure-detection")]
 [Trait("Category", "Long")]
 [Trait("Category", "CpuBound")]
@@ -22,29 +23,36 @@ public sealed class GeneratedShapeProperties : CodecTest
 
     private int _types;
 
+    private enum Place { Class, Struct, BaseClass, Nested }
+
     [Fact]
-    public void A_message_of_any_shape_arrives_exactly_if_all_its_state_is_sent_or_zero()
+    public void A_message_of_any_shape_arrives_equal_in_every_field_or_is_refused()
     {
         var (arrived, refused) = (0, 0);
-        Gen.Select(Gen.Bool, Members.Array[1, 4]).Seeded().Sample((isStruct, members) =>
+        Gen.Select(Gen.Enum<Place>(), Members.Array[1, 4]).Seeded().Sample((place, members) =>
         {
-            var type = Define(isStruct, members);
-            var codec = new PayloadCodec(Node, 100_000, MessageTable.Empty.With(type));
-            var message = System.Runtime.CompilerServices.RuntimeHelpers.GetUninitializedObject(type);
-            var state = members.Index().Where(m => isStruct || !m.Item.IsCacheInClass).ToList();
+            if (place == Place.BaseClass)
+                members = Array.ConvertAll(members, one => one with { IsParameter = false });
+            var type = Define(place == Place.Struct, members);
+            var actual = place == Place.BaseClass ? Derive(type) : type;
+            var holder = RuntimeHelpers.GetUninitializedObject(actual);
             foreach (var (i, member) in members.Index())
-                FieldOf(type, i, member).SetValue(message, member.Value);
+                FieldOf(type, i, member).SetValue(holder, member.Value);
+            var message = place == Place.Nested
+                ? Activator.CreateInstance(typeof(Tuple<>).MakeGenericType(type), holder)!
+                : holder;
+            var codec = new PayloadCodec(Node, 100_000, MessageTable.Empty.With(actual, message.GetType()));
 
             var isSent = codec.TryWrite(message, isPlain: false, out _, out var refusal);
 
-            Assert.True(isSent == state.TrueForAll(m => m.Item.IsSent || m.Item.Value == 0), refusal);
+            Assert.True(isSent == Array.TrueForAll(members, one => one.IsSent || one.Value == 0), refusal);
             _ = isSent ? arrived++ : refused++;
             var read = isSent ? codec.Read(Write(codec, message)) : null;
-            foreach (var (i, member) in state.Where(_ => isSent))
-                Assert.Equal(member.Value, FieldOf(type, i, member).GetValue(read));
-        }, iter: 400, threads: 1);
+            foreach (var (i, member) in members.Index().Where(_ => isSent))
+                Assert.Equal(member.Value, FieldOf(type, i, member).GetValue((read as ITuple)?[0] ?? read));
+        }, iter: 600, threads: 1);
 
-        Assert.True(arrived > 50 && refused > 50, $"{arrived} arrived, {refused} refused");
+        Assert.True(arrived > 100 && refused > 100, $"{arrived} arrived, {refused} refused");
     }
 
     private static string FieldName(int i, Member member) => member.IsProperty ? $"<M{i}>k__BackingField" : $"M{i}";
@@ -54,11 +62,18 @@ public sealed class GeneratedShapeProperties : CodecTest
 
     private static CustomAttributeBuilder Mark<T>() => new(typeof(T).GetConstructor([])!, []);
 
+    private Type Derive(Type from)
+    {
+        var type = _module.DefineType($"Shape{++_types}", TypeAttributes.Public, from);
+        type.DefineDefaultConstructor(MethodAttributes.Public);
+        return type.CreateType();
+    }
+
     private Type Define(bool isStruct, Member[] members)
     {
         var type = _module.DefineType(
             $"Shape{++_types}",
-            TypeAttributes.Public | TypeAttributes.Sealed,
+            TypeAttributes.Public | (isStruct ? TypeAttributes.Sealed : default),
             isStruct ? typeof(ValueType) : typeof(object));
         var fields = members.Select((member, i) => Define(type, i, member)).ToArray();
         var parameters = members.Index().Where(m => m.Item.IsParameter).Select(m => m.Index).ToArray();
@@ -101,7 +116,7 @@ public sealed class GeneratedShapeProperties : CodecTest
                 MethodAttributes.SpecialName | (member.IsPublic ? MethodAttributes.Public : MethodAttributes.Private),
                 result,
                 parameters);
-            method.SetCustomAttribute(Mark<System.Runtime.CompilerServices.CompilerGeneratedAttribute>());
+            method.SetCustomAttribute(Mark<CompilerGeneratedAttribute>());
             var code = method.GetILGenerator();
             code.Emit(OpCodes.Ldarg_0);
             if (parameters.Length > 0)
@@ -116,7 +131,5 @@ public sealed class GeneratedShapeProperties : CodecTest
         bool IsProperty, bool IsPublic, bool IsReadOnly, bool IsIncluded, bool IsParameter, int Value)
     {
         public bool IsSent => IsIncluded || IsParameter || (IsPublic && !IsReadOnly);
-
-        public bool IsCacheInClass => !IsPublic && !IsReadOnly && !IsIncluded;
     }
 }

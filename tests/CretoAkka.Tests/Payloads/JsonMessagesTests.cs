@@ -215,7 +215,7 @@ public sealed class JsonMessagesTests : IDisposable
         var deep = Enumerable.Range(0, MessageJson.MaxDepth)
             .Aggregate(new Tree(null, 0), (below, i) => new Tree(below, i));
         Assert.Contains("larger than the maximum allowed depth", Refusal(codec, deep), StringComparison.Ordinal);
-        Assert.Null(Read(codec, typeof(Tree), string.Concat(Enumerable.Repeat("""{"Number":1,"Below":""", 40)), out _));
+        Assert.Null(Read(codec, typeof(Tree), string.Concat(Enumerable.Repeat("""{"Number":1,"Below":""", 70)), out _));
     }
 
     [Fact]

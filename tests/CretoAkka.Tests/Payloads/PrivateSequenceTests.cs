@@ -9,23 +9,23 @@ public sealed class PrivateSequenceTests : CodecTest
 
     private static IEnumerable<int> Lazy => Enumerable.Range(1, 3).Where(one => one > 0);
 
-    public static TheoryData<object, string> Refused => new()
-    {
-        { new Loaded(Lazy.ToList()).Load([1]), "mark the field that it reads with [JsonInclude]" },
-        { new Loaded(Lazy).Load(Lazy), "mark the field that it reads with [JsonInclude]" },
-        { new Listed().Add(1), "mark the field that it reads with [JsonInclude]" },
-        { new OnDemand<int> { Items = { 1 } }, "mark the field that it reads with [JsonInclude]" },
-        { new Iterated<int>().Add(1), "mark the field that it reads with [JsonInclude]" },
-        { new Filtered([1, 2]).Add(1), "mark the field that it reads with [JsonInclude]" },
-        { new Derived().Add(1), "mark the field that it reads with [JsonInclude]" },
-        { new Selection(Lazy).Choose(2), "or mark it with [JsonInclude]" },
-        { new Selection(Lazy).Mark(2), "or mark it with [JsonInclude]" },
-    };
+    public static TheoryData<object> Refused =>
+    [
+        new Loaded(Lazy.ToList()).Load([1]),
+        new Loaded(Lazy).Load(Lazy),
+        new Listed().Add(1),
+        new OnDemand<int> { Items = { 1 } },
+        new Iterated<int>().Add(1),
+        new Filtered([1, 2]).Add(1),
+        new Derived().Add(1),
+        new Selection(Lazy).Choose(2),
+        new Selection(Lazy).Mark(2),
+    ];
 
     [Theory]
     [MemberData(nameof(Refused))]
-    public void A_sequence_that_would_stay_behind_is_refused(object message, string advice) =>
-        Assert.Contains(advice, Refusal(message), StringComparison.Ordinal);
+    public void A_sequence_that_would_stay_behind_is_refused(object message) =>
+        Assert.Contains("or mark it with [JsonInclude]", Refusal(message), StringComparison.Ordinal);
 
     [Fact]
     public void With_the_advice_the_sequences_arrive()
@@ -48,7 +48,7 @@ public sealed class PrivateSequenceTests : CodecTest
     }
 
     [Fact]
-    public void A_getter_that_does_not_read_the_private_field_is_not_run()
+    public void An_empty_cache_beside_an_endless_getter_arrives()
     {
         var indexed = new Indexed(Lazy);
 
@@ -61,7 +61,7 @@ public sealed class PrivateSequenceTests : CodecTest
 
         public IEnumerable<int> Odd => Items.Where(one => one % 2 == 1);
 
-        public IEnumerable<int> Endless => Enumerable.InfiniteSequence(0x04FFFFFF, 1); // That looks like a token.
+        public IEnumerable<int> Endless => Enumerable.InfiniteSequence(0, 1);
 
         public bool Contains(int one) => (_index ??= [.. Items]).Contains(one);
     }

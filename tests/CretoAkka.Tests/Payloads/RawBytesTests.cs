@@ -94,24 +94,23 @@ public sealed class RawBytesTests : CodecTest
     }
 
     [Theory]
-    [InlineData("{\"Data\":8}", "a number in place of bytes")]
-    [InlineData("{\"Data\":-1}", "a number in place of bytes")]
+    [InlineData("{\"Data\":8}", "could not be converted")]
+    [InlineData("{\"Data\":\"\u00FF8\"}", "cut off")]
+    [InlineData("{\"Data\":\"\u00FF-1\"}", "cut off")]
+    [InlineData("{\"Data\":\"\u00FFx\"}", "cut off")]
     [InlineData("{\"Data\":\0", "cut off")]
     [InlineData("{\"Data\":\0\u0002\0\0\0}", "cut off")]
-    [InlineData("{\"X\":\0\0\0\0\0,\"Data\":4}", "a number in place of bytes")]
-    public void A_damaged_block_is_refused(string json, string reason)
-    {
-        Assert.Null(Read<Entry>(json, out var refusal));
-        Assert.Contains(reason, refusal, StringComparison.Ordinal);
-    }
+    [InlineData("{\"X\":\0\0\0\0\0,\"Data\":\"\u00FF4\"}", "cut off")]
+    public void A_damaged_block_is_refused(string bytes, string reason) =>
+        Assert.Contains(reason, Assert.IsType<string>(ReadLatin1<Entry>(bytes)), StringComparison.Ordinal);
 
     [Fact]
     public void A_peer_cannot_fill_many_fields_from_one_block()
     {
         var block = $"\0d\0\0\0{new string('x', 100)}";
-        Assert.NotNull(Read<Lazily>($"{{\"Parts\":[{block}]}}", out _));
+        Assert.IsType<Lazily>(ReadLatin1<Lazily>($"{{\"Parts\":[{block}]}}"));
 
-        Assert.Null(Read<Lazily>($"{{\"Parts\":[{block},10]}}", out var refusal));
+        var refusal = (string)ReadLatin1<Lazily>($"{{\"Parts\":[{block},\"\u00FF10\"]}}");
         Assert.Contains("the same bytes", refusal, StringComparison.Ordinal);
     }
 
@@ -122,6 +121,9 @@ public sealed class RawBytesTests : CodecTest
     // The seed 0 gives zeros, which look like the start of a block.
     private static byte[] Bytes(int length, int seed = 1) =>
         [.. Enumerable.Range(0, length).Select(index => (byte)(index * seed % 3))];
+
+    private object ReadLatin1<T>(string bytes) =>
+        Read(new(PayloadCodec.JsonMessage, typeof(T).ToString(), System.Text.Encoding.Latin1.GetBytes(bytes), bytes));
 
     private Outgoing Written(object message)
     {

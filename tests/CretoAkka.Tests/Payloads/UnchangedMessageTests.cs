@@ -307,6 +307,8 @@ public sealed class UnchangedMessageTests : CodecTest
     private sealed class Cached(string text)
     {
         private readonly Lazy<int> _lazy = new(() => text.Length);
+
+        [JsonIgnore]
         private int _length;
 
         public string Text { get; } = text;

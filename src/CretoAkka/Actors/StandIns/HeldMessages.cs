@@ -72,7 +72,7 @@ internal sealed class HeldMessages
         var settings = _node.Settings.Fallback;
         if (hasStandIn && AwaitsStandIn)
             _grace = new(settings, now, settings.GracePeriod);
-        if (_account.IsCutOff != (!hasStandIn && now - _grace.Began >= QueueBudget.ShortPause))
+        if (_account.Observe(hasStandIn ? null : now - _grace.Began, now))
             _account.Switch([]);
         var ofClosedPeer = settings.Sizes.BoundsOf(isPauseOver: false, isGraceOver: false);
         _forAnswers.Limit(hasStandIn ? ofClosedPeer : _grace.BoundsAt(now), now);
@@ -187,8 +187,9 @@ internal sealed class HeldMessages
     private Send WithBytes(HeldMessage held, Outgoing written, bool isPlain) => held.Message switch
     {
         { Payload: Outgoing } compact => compact,
-        var send when _node.Queues.HasBacklog && held.Gate.Peer.HasSession && !isPlain =>
-            send with { Payload = _node.Compactor.Compact(written, send.Receipt), SerializeOnce = null },
+        var send when _node.Compactor.IsNeeded(_forAnswers.Count + _forRelays.Count) && held.Gate.Peer.HasSession
+            && !isPlain =>
+            send with { Payload = _node.Compactor.Compact(written, send.Receipt, isPlain), SerializeOnce = null },
         var send => send with { SerializeOnce = SerializeOnce.Snapshot(_node.Codec, send.Payload, written, isPlain) },
     };
 

@@ -45,8 +45,7 @@ internal sealed class QueueLimits(
     {
         var circuit = view.Circuit;
         var isCutOff = isStoppedActor || (Grace is not null && !circuit.AdmitsFreely);
-        account.IsInShortPause = isCutOff && Times.Since(Grace?.Began, now) < QueueBudget.ShortPause;
-        if (account.IsCutOff != (isCutOff && !node.Queues.IsFlooded(now)))
+        if (account.Observe(isCutOff ? Times.Since(Grace?.Began, now) : null, now))
             account.Switch(queue.Unreserved());
         var grace = circuit.Mode != CircuitMode.Quarantined ? Grace : null;
         var bounds = !isCutOff ? Settings.Sizes.BoundsOf(isPauseOver: false, isGraceOver: false)

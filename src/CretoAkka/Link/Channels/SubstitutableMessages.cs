@@ -70,7 +70,8 @@ internal sealed class SubstitutableMessages(Peer peer, NodeContext node, Outboun
                 continue;
             queue.End(message, PendingOutcome.Forwarded);
             var route = (message.Item as RoutedMessage)?.Route;
-            var payload = message.Item.ObjectOrSelf; // The router reads it later.
+            // The router reads the bytes of a session later.
+            var payload = peer.HasSession ? message.Item.ObjectOrSelf : message.Item.Message;
             var bytes = message.Item.IsSerialized && payload is not Outgoing
                 ? SerializeOnce.Snapshot(node.Codec, payload, message.Item, isPlain: !peer.HasSession)
                 : null;

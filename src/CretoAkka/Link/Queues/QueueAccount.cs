@@ -6,6 +6,7 @@ namespace CretoAkka.Queues;
 internal sealed class QueueAccount(QueueBudget budget)
 {
     private QueueUsage _reported;
+    private TimeSpan? _crowdedSince;
 
     // The bytes of a broadcast count once: the first queue that gets them adds them, and the last queue that gives them
     // up subtracts them. These are the running corrections, for all queues and for those of closed peers.
@@ -16,7 +17,10 @@ internal sealed class QueueAccount(QueueBudget budget)
     public bool IsCutOff { get; private set; }
 
     /// <summary>Whether the peer has been cut off for less than <see cref="QueueBudget.ShortPause"/>.</summary>
-    public bool IsInShortPause { get; set; }
+    public bool IsInShortPause { get; private set; }
+
+    /// <summary>Whether the budget has been crowded for so long that this queue no longer keeps a quarter.</summary>
+    public bool HasMadeRoom { get; private set; }
 
     /// <summary>The bytes of the messages that may be dropped, with their overhead.</summary>
     public long Droppable { get; private set; }
@@ -35,6 +39,18 @@ internal sealed class QueueAccount(QueueBudget budget)
         _sharedWithAny += Correction(ref holders.All, message, isWaiting);
         if (!IsCutOff)
             _sharedWithClosed += Correction(ref holders.Closed, message, isWaiting);
+    }
+
+    /// <summary>Records how long the peer has been cut off, and returns whether to call <see cref="Switch"/>.</summary>
+    /// <param name="cutOffFor">Null if the peer is not cut off.</param>
+    /// <param name="now">The current time.</param>
+    public bool Observe(TimeSpan? cutOffFor, TimeSpan now)
+    {
+        var givesWay = cutOffFor is not null && !budget.IsFlooded(now);
+        _crowdedSince = givesWay && budget.IsCrowded ? _crowdedSince ?? now : null;
+        IsInShortPause = cutOffFor < QueueBudget.ShortPause;
+        HasMadeRoom = now - _crowdedSince >= QueueBudget.ShortPause;
+        return IsCutOff != givesWay;
     }
 
     /// <summary>Changes <see cref="IsCutOff"/> to its opposite.</summary>

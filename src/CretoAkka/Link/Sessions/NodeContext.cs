@@ -84,7 +84,7 @@ internal sealed record NodeContext(
     public required HeapGuard Heap { get; init; }
 
     /// <summary>Keeps the memory of a backlog close to its counted bytes.</summary>
-    public BacklogCompactor Compactor { get; } = new(Codec);
+    public BacklogCompactor Compactor => field ??= new(Codec, Queues);
 
     /// <summary>The order and the progress of the deliveries that target actors have to confirm.</summary>
     public DeliveryProgress Deliveries { get; } = new();

@@ -51,22 +51,6 @@ public sealed class QueueBudgetTests
     }
 
     [Theory]
-    [InlineData(true, 7, false)]
-    [InlineData(true, 9, true)]
-    [InlineData(false, 1, true)]
-    public void A_burst_may_fill_a_total_that_is_set_but_a_short_pause_keeps_an_eighth(
-        bool isInShortPause, long megabytes, bool isExceeded)
-    {
-        var budget = new QueueBudget(Automatic with { MaxTotalBytes = 64 << 20 });
-        var (closed, away) = (new QueueAccount(budget), new QueueAccount(budget) { IsInShortPause = isInShortPause });
-        away.Switch([]);
-        away.Update(megabytes << 20, reserved: 0, 100);
-        closed.Update(64 << 20, reserved: 0, 100);
-
-        Assert.Equal((false, isExceeded), (closed.IsExceeded, away.IsExceeded));
-    }
-
-    [Theory]
     [InlineData("auto", "1GiB", 64, 1024)]
     [InlineData("63MiB", "1GiB", 63, 63)]
     [InlineData("64MiB", "1GiB", 64, 64)]
@@ -122,6 +106,8 @@ public sealed class QueueBudgetTests
         restarting.Switch([]);
 
         slow.Update(64 << 20, reserved: 0, 100);
+        restarting.Observe(Seconds(30), Seconds(30));
+        restarting.Observe(Seconds(35), Seconds(35));
         restarting.Update(megabytes << 20, reserved: 0, 100);
 
         Assert.Equal(isExceeded, restarting.IsExceeded);
@@ -129,8 +115,8 @@ public sealed class QueueBudgetTests
 
     private static void AssertFits(long messages, FallbackSettings limits, bool isCutOff, bool isInShortPause = false)
     {
-        var account = new QueueAccount(new(limits)) { IsInShortPause = isInShortPause };
-        if (isCutOff)
+        var account = new QueueAccount(new(limits));
+        if (account.Observe(isCutOff ? Seconds(isInShortPause ? 4.9 : 5) : null, Seconds(5)))
             account.Switch([]);
 
         account.Update(messages * 128, reserved: 0, (int)messages);

@@ -66,6 +66,7 @@ public sealed class LackOfMemoryTests : IDisposable
         Assert.Equal(Enumerable.Range(1, 19), _numbers);
         Assert.Equal(1, A.Circuits.FindPeer("t")!.LostMessages);
         Assert.Contains(T.Warnings, line => line.Contains("is dropped", StringComparison.Ordinal));
+        Assert.Contains(A.Warnings, line => line.Contains("t has no memory for it", StringComparison.Ordinal));
     }
 
     [Fact]

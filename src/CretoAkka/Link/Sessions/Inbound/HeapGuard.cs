@@ -1,3 +1,6 @@
+using System.Buffers;
+using System.Diagnostics.CodeAnalysis;
+
 namespace CretoAkka.Sessions.Inbound;
 
 /// <summary>Decides whether the heap has room for a peer's backlog in the mailboxes. Thread-safe.</summary>
@@ -20,6 +23,8 @@ internal sealed class HeapGuard(long size, IHeap? heap)
     private long _nextCollection;
     private long _backlogBytes;
 
+    private long _allocatedBefore; // By the thread that reads a large message.
+
     // After a lack of memory, a large message needs a heap below this size until that time.
     private (long UsedBytes, TimeSpan Until) _shortage;
 
@@ -30,6 +35,8 @@ internal sealed class HeapGuard(long size, IHeap? heap)
 
     /// <summary>The bytes of all backlogs that are larger than <see cref="AssuredBytes"/>.</summary>
     public long BacklogBytes => Volatile.Read(ref _backlogBytes);
+
+    private long Allocated => GC.GetAllocatedBytesForCurrentThread() - _allocatedBefore;
 
     public void AddBacklog(long bytes) => Interlocked.Add(ref _backlogBytes, bytes);
 
@@ -52,7 +59,10 @@ internal sealed class HeapGuard(long size, IHeap? heap)
         if (isLastTry)
             heap?.MeasureLiveBytes(); // The memory of a backlog that has just gone may not be free yet.
         if (isLastTry || now >= _shortage.Until || heap is null || heap.UsedBytes < _shortage.UsedBytes)
+        {
+            _allocatedBefore = GC.GetAllocatedBytesForCurrentThread();
             return true;
+        }
         _reading.Exit();
         CollectIfDue(now);
         return false;
@@ -60,11 +70,27 @@ internal sealed class HeapGuard(long size, IHeap? heap)
 
     public void Exit() => _reading.Exit();
 
+    /// <summary>Returns the JSON of a large message in a form whose parsing ends before the heap is full.</summary>
+    public ReadOnlySequence<byte> Guard(ReadOnlyMemory<byte> json) => CheckedParts.Of(json, LeaveRoom);
+
+    /// <summary>Returns whether a large message has just failed although it had most of the heap.</summary>
+    public bool IsHopeless() => _reading.IsHeldByCurrentThread && Allocated > size / 3
+        && heap?.MeasureLiveBytes() < size / 3;
+
     /// <summary>Records that a message could not be read. Each such failure can hit other threads too.</summary>
     public void OnOutOfMemory(int bytes, TimeSpan now)
     {
         lock (_reading)
             _shortage = ((heap?.MeasureLiveBytes() ?? 0) - bytes, now + RetryInterval);
+    }
+
+    // A few bytes can stand for a large object. This ends the reading before other threads run out of memory. The gap
+    // between the two limits keeps collections rare.
+    [SuppressMessage("Design", "MA0012", Justification = "It must be handled like a real lack of memory.")]
+    private void LeaveRoom()
+    {
+        if (heap?.UsedBytes > size / 100 * 80 && Allocated > size / 8 && heap.MeasureLiveBytes() > size / 100 * 70)
+            throw new InsufficientMemoryException();
     }
 
     // Garbage counts as used, and a node that takes no messages may not allocate enough to start a collection.
