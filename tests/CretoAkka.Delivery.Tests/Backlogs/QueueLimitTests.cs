@@ -138,7 +138,7 @@ public sealed class QueueLimitTests : TwoNodes
             A.Circuits.Broadcast(new byte[1_000_000]);
         SendMegabytes("c", isBroadcast ? 0 : 18);
         Pass(1.1);
-        Assert.InRange(Stats.Queued, 4, 5); // A quarter, until it is clear that this is no flood.
+        Assert.InRange(Stats.Bulk.Waiting, isBroadcast ? 1 : 4, 5); // A quarter stays, in case this is a flood.
         Pass(5);
 
         Assert.All("cd", name => Assert.Equal(0, A.Circuits.GetMessages($"{name}").Ledger.Overflowed));
