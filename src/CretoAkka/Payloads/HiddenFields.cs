@@ -26,13 +26,12 @@ internal static class HiddenFields
     public static IEnumerable<FieldInfo> Of(JsonTypeInfo json)
     {
         var members = StateFields.MembersOf(json.Type).Where(one => !MemberTypes.IsOfFramework(one.DeclaringType!));
-        var methods = members.OfType<MethodInfo>().Where(one => !one.IsSpecialName).ToLookup(IsHook);
+        var methods = members.OfType<MethodInfo>().ToLookup(IsRunByReceiver);
         var sent = json.Properties.Where(one => one.Get is not null).Select(one => one.AttributeProvider).ToList();
         var constructor = json.ConstructorAttributeProvider as MethodBase;
         var copies = constructor is null ? null : FieldStores.Of(constructor);
-        var restored = StoredBy([
-                .. members.OfType<PropertyInfo>().Select(one => one.GetMethod), .. methods[true],
-                .. sent.OfType<PropertyInfo>().Select(one => one.SetMethod), copies is null ? constructor : null])
+        var setters = sent.OfType<PropertyInfo>().Select(one => one.SetMethod);
+        var restored = StoredBy([.. methods[true], .. setters, copies is null ? constructor : null])
             .Concat(sent.Select(StateFields.Behind))
             .Concat(copies?.Keys.Where(field => copies[field] != FieldStores.Constant) ?? []);
         var set = StoredBy([.. methods[false].Where(one => !one.IsPrivate || one.IsVirtual)]).Except(restored).ToList();
@@ -41,7 +40,9 @@ internal static class HiddenFields
 
     private static bool IsOfEvent(FieldInfo field) => field.DeclaringType!.GetEvent(field.Name) is not null;
 
-    private static bool IsHook(MethodInfo method) => method.Name.EndsWith("OnDeserialized", StringComparison.Ordinal)
+    // These are the getters and the hooks.
+    private static bool IsRunByReceiver(MethodInfo method) => (method.IsSpecialName && method.GetParameters() is [])
+        || method.Name.EndsWith("OnDeserialized", StringComparison.Ordinal)
         || method.IsDefined(typeof(OnDeserializedAttribute));
 
     // Follows the calls of methods of the same type.

@@ -24,6 +24,15 @@ internal sealed class RefusalAdvice(MessageFormats formats, bool trustsPeers)
         return Explain(type, ObstaclesOf(type, message)) ?? $"{TypeNames.Of(type)} cannot be serialized.";
     }
 
+    /// <summary>Returns false if JSON would change a message, and Akka's serializer does not do better.</summary>
+    public bool MayFallBack(object payload, Func<object?> readBack)
+    {
+        var message = NestedMessage.ContentOf(payload)!;
+        var flaws = ObstaclesOf(message.GetType(), message).Flaws;
+        return !flaws.Exists(flaw => flaw.DefeatsAkka) || (!flaws.Contains(Flaw.LostComparer)
+            && readBack() is { } copy && StateComparer.AreEqual(payload, copy, out _));
+    }
+
     /// <summary>Returns the sentences for a type of which no message can be written, or null for any other.</summary>
     public string? ExplainType(Type type) => Explain(type, ObstaclesOf(type, message: null));
 

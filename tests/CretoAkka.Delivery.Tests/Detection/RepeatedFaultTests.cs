@@ -6,7 +6,7 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Delivery.Tests.Detection;
 
 /// <summary>A node must forget an episode, so the same fault goes the same way when it comes again later.</summary>
-[Trait("Rule", "recovery")]
+[Trait("Rule", "failure-detection")]
 public sealed class RepeatedFaultTests : ThreeMembers
 {
     private readonly List<int> _arrived = [];

@@ -23,6 +23,8 @@ public sealed class ComparerTests : CodecTest
             new Map(new SortedDictionary<string, int>(AnyCase)),
             new Map(ImmutableDictionary.Create<string, int>(AnyCase)),
             new Names(new HashSet<string>(AnyCase)),
+            new Texts(new HashSet<string>(AnyCase), []),
+            new Texts([], new HashSet<string>(AnyCase)),
             new Names(new ReadOnlySet<string>(new HashSet<string>(AnyCase))),
             new Names(ImmutableHashSet.Create<string>(AnyCase)),
             new Numbers([new(EqualityComparer<int>.Create((a, b) => a % 2 == b % 2, number => number % 2))]),
@@ -51,6 +53,8 @@ public sealed class ComparerTests : CodecTest
     private sealed record Map(IReadOnlyDictionary<string, int> Values);
 
     private sealed record Names(IReadOnlySet<string> Values);
+
+    private sealed record Texts(ICollection<string> First, IEnumerable<string> Second);
 
     private sealed record Numbers(IEnumerable<HashSet<int>> Values);
 

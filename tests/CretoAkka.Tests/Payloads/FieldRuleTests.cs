@@ -47,6 +47,27 @@ public sealed class FieldRuleTests : CodecTest
     }
 
     [Fact]
+    public void A_cached_object_arrives_although_another_getter_fills_its_own_cache()
+    {
+        var block = new Block("a");
+        _ = block.Header;
+
+        Assert.Equal("A", Pass(block).Id);
+    }
+
+    [Fact]
+    public void Under_trust_a_message_is_refused_if_akkas_serializer_would_change_it_too()
+    {
+        var trusting = new PayloadCodec(Node, 1000, Table, trustsPeers: true);
+
+        Assert.All(
+            (object[])[
+                new Owner(new State<int>().Set(1)), new Akka.Actor.Status.Success(new State<int>().Set(1)),
+                new Headers(new(StringComparer.OrdinalIgnoreCase))],
+            message => Assert.False(trusting.TryWrite(message, isPlain: false, out _, out _)));
+    }
+
+    [Fact]
     public void Marked_fields_and_locks_stop_no_message() => Assert.Equal(7, Pass(new Marked().Use()).Sum);
 
     [Theory]
@@ -55,6 +76,7 @@ public sealed class FieldRuleTests : CodecTest
     [InlineData(typeof(Hashed), "_hash")]
     [InlineData(typeof(Observed), "Changed")]
     [InlineData(typeof(Signed), "_signature Count")]
+    [InlineData(typeof(Local), "_note")]
     [InlineData(typeof(Cached), "")]
     [InlineData(typeof(Marked), "")]
     [InlineData(typeof(Restored), "")]
@@ -73,6 +95,23 @@ public sealed class FieldRuleTests : CodecTest
 
         [JsonIgnore]
         public string? Note { get => field?.Trim(); init; }
+    }
+
+    private sealed record Headers(Dictionary<string, int> Values);
+
+    private sealed record Block(string Text)
+    {
+        public Item Header => field ??= new(Text);
+
+        public string Id => Header.Upper;
+    }
+
+    private sealed record Local
+    {
+        private string? _note;
+
+        [JsonIgnore]
+        public string? Note { get => _note; set => _note = value; }
     }
 
     private sealed record Owner(State<int> State);
