@@ -3,8 +3,9 @@ namespace CretoAkka.Testing;
 /// <summary>One direction of the connection between two nodes. Get it from <see cref="VirtualNetwork.Wire"/>.</summary>
 public sealed class VirtualWire
 {
-    internal VirtualWire()
+    internal VirtualWire(VirtualBandwidth ofSender, VirtualBandwidth ofReceiver)
     {
+        Bandwidths = [new(), ofSender, ofReceiver];
         Delay = _ => Latency;
         Loses = _ => IsCut;
     }
@@ -12,11 +13,21 @@ public sealed class VirtualWire
     /// <summary>How long a message takes to arrive. Default: 5 ms.</summary>
     public TimeSpan Latency { get; set; } = TimeSpan.FromMilliseconds(5);
 
+    /// <summary>How many bytes the wire carries in a second. Default: null, for no limit.</summary>
+    /// <remarks>Messages to a peer without a session are not serialized, and count as empty.</remarks>
+    /// <exception cref="ArgumentOutOfRangeException">The value is not positive.</exception>
+    public long? BytesPerSecond { get => Bandwidths[0].BytesPerSecond; set => Bandwidths[0].BytesPerSecond = value; }
+
     /// <summary>Whether the wire is cut, so that all messages in this direction are lost.</summary>
     public bool IsCut { get; set; }
 
     /// <summary>Whether messages are held back. They arrive once this property is false again.</summary>
     public bool IsFrozen { get; set; }
+
+    /// <summary>The wire's own bandwidth, and those that it shares with other wires.</summary>
+    internal VirtualBandwidth[] Bandwidths { get; }
+
+    internal bool IsLimited => Array.Exists(Bandwidths, static one => one.BytesPerSecond is not null);
 
     /// <summary>Returns how long a message takes to arrive.</summary>
     internal Func<object, TimeSpan> Delay { get; set; }
