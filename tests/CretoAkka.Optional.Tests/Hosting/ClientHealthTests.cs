@@ -48,6 +48,19 @@ public sealed class ClientHealthTests : IDisposable
         Assert.Equal("Cut off: job.", CircuitHealth.Of(_server).Description);
     }
 
+    [Theory]
+    [InlineData("job", HealthStatus.Degraded)]
+    [InlineData("server", HealthStatus.Healthy)]
+    public void The_restart_check_waits_for_a_client_that_is_in_a_group(string member, HealthStatus status)
+    {
+        _server.SetGroup("shard", ["server"]);
+        _server.SetGroup("other", [member]);
+
+        ShortJob.Run(_network);
+
+        Assert.Equal(status, CircuitHealth.Of(_server, countsServices: false).Status);
+    }
+
     [Fact]
     public void A_job_that_runs_again_and_again_gets_each_reply_promptly()
     {
