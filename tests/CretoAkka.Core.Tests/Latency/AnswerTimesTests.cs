@@ -64,7 +64,7 @@ public sealed class AnswerTimesTests
 
     [Theory]
     [InlineData(10, 10, 3, 40)]
-    [InlineData(10, 10, 100, 80)]
+    [InlineData(10, 10, 100, 177)] // A tenth more for each request of a burst, from the fourth on.
     [InlineData(800, 800, 0, 800)]
     [InlineData(400, 800, 3, 900)]
     [InlineData(399, 800, 3, 3200)]

@@ -62,7 +62,7 @@ public sealed class QuorumTallyModel
                 {
                     if (member < all.Count && !unasked.Contains(member))
                         Apply(tally, first, member, key);
-                    else if (plan.LateAt is { } late)
+                    else if (plan.DueAt is { } late)
                         (now, expected) = (late, []);
                     var next = new List<int>();
                     var hopedFor = all.Where(tally.Agrees).Concat(expected.Except(first.Keys));
@@ -74,7 +74,7 @@ public sealed class QuorumTallyModel
                     unasked.RemoveAll(next.Contains);
 
                     Assert.Equal(next, plan.Next(now));
-                    Assert.True(plan.LateAt > now || unasked.Count == 0 || tally.IsReached || sets.Length > 1);
+                    Assert.True(plan.DueAt > now || unasked.Count == 0 || tally.IsReached || sets.Length > 1);
                 }
             },
             iter: RandomRuns.Of(5_000));
@@ -86,7 +86,7 @@ public sealed class QuorumTallyModel
         var plan = new HedgePlan(new(new VoterSet([1, 1, 1, 1], 2)), [stale, ForecastOf(2), stale, ForecastOf(1)]);
 
         Assert.Equal([3, 1, 0], plan.Next(TimeSpan.Zero));
-        Assert.Equal(TimeSpan.FromSeconds(2), plan.LateAt);
+        Assert.Equal(TimeSpan.FromSeconds(2), plan.DueAt);
         Assert.Empty(plan.Next(TimeSpan.FromSeconds(1)));
     }
 
@@ -100,7 +100,7 @@ public sealed class QuorumTallyModel
         if (key == Refusal)
             tally.Exclude(member);
         else
-            tally.Count(member, key == 0 ? null : new[] { key });
+            tally.Count(member, key == 0 ? null : key);
     }
 
     private static Int128 Lack(VoterSet[] sets, IEnumerable<int> members) =>

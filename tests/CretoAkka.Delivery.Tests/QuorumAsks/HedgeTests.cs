@@ -52,10 +52,10 @@ public sealed class HedgeTests : QuorumGroup
     public void A_member_that_fails_or_refuses_at_once_loses_its_rank_and_wins_it_back(bool fails)
     {
         Behaviours["b"] = Answer(fails ? new Status.Failure(new IOException()) : 0);
-        Read(1);
+        Read(3);
 
         Assert.Equal(Ms(6), TimesOfReads(200, every: 0.02).Max());
-        Assert.InRange(Asked.Count(name => name == "b"), 2, 6);
+        Assert.InRange(Asked.Count(name => name == "b"), 4, 8);
 
         Behaviours.Clear();
         Read(60);

@@ -146,7 +146,7 @@ public sealed class WriteTests : QuorumGroup
         StartMember("b");
         Pass(10);
 
-        Assert.Equal((expected, 0), (RequestsOfB, Lost));
+        Assert.Equal((expected, 100 - expected), (RequestsOfB, Lost));
     }
 
     [Fact]
