@@ -11,6 +11,8 @@ namespace Register;
 /// <remarks>A write that throws <c>NoQuorumException</c> may still take effect.</remarks>
 public class ShardedStore(PeerCircuits circuits, ShardMap shards)
 {
+    private readonly Hints _hints = new();
+
     public async Task WriteAsync(string key, string value)
     {
         var versions = await QueryAsync(key);
@@ -75,11 +77,32 @@ public class ShardedStore(PeerCircuits circuits, ShardMap shards)
             var placement = shards[shard];
             var request = createRequest(placement);
             // Any majority will do for a query, so only the fastest replicas are asked.
-            var replies = await circuits.AskQuorum(request, QuorumOf(placement) with { Hedge = request is Query });
+            var options = QuorumOf(placement) with { Hedge = request is Query, OnAnswer = RepairAfter(request) };
+            var replies = await circuits.AskQuorum(request, options);
             var newest = replies.Values.Select(reply => reply.Placement).MaxBy(known => known.Epoch)!;
             if (newest.Epoch == placement.Epoch)
                 return [.. replies.Values];
             shards.Learn(newest);
+        }
+    }
+
+    // A replica that misses a write gets a hint. When it answers anything again, it gets what it has missed.
+    private Action<PeerId, object?> RepairAfter(object request) => (replica, reply) =>
+    {
+        if (reply is Reply)
+            Repair(replica);
+        else if (request is Store missed)
+            _hints.Add(replica, missed.Versions);
+    };
+
+    // Nobody waits for a repair. If it fails, its versions become hints again.
+    private void Repair(PeerId replica)
+    {
+        foreach (var missed in _hints.Take(replica).GroupBy(version => shards[shards.ShardOf(version.Key)]))
+        {
+            var store = new Store(missed.Key, [.. missed]);
+            if (missed.Key.IsOn(replica))
+                _ = circuits.AskQuorum<Reply>(store, new() { Among = [replica], OnAnswer = RepairAfter(store) });
         }
     }
 }
