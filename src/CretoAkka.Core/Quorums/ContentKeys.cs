@@ -33,16 +33,21 @@ internal sealed class ContentKeys
     private static bool AreEqual(object? first, object? second)
     {
         RuntimeHelpers.EnsureSufficientExecutionStack(); // A key may contain itself.
-        if (first is null || second is null || ReferenceEquals(first, second))
-            return ReferenceEquals(first, second);
+        if (Equals(first, second))
+            return true;
+        if (first is null || second is null)
+            return false;
         if (BytesOf(first) is { } bytes && BytesOf(second) is { } others)
             return bytes.Span.SequenceEqual(others.Span);
         if (first.GetType() == second.GetType() && Fields.GetOrAdd(first.GetType(), FieldsOf) is { } fields)
             return Array.TrueForAll(fields, field => AreEqual(field.GetValue(first), field.GetValue(second)));
         if (!IsPlainCollection(first.GetType()) || !IsPlainCollection(second.GetType()))
             return first is not Array && StructuralComparisons.StructuralEqualityComparer.Equals(first, second);
-        if (first is IDictionary a && second is IDictionary b)
-            return a.Count == b.Count && a.Keys.Cast<object>().All(key => b.Contains(key) && AreEqual(a[key], b[key]));
+        if (first is IDictionary a and not IList && second is IDictionary b) // Their own comparers may be too lenient.
+        {
+            var keys = a.Keys.Cast<object>().ToHashSet();
+            return keys.SetEquals(b.Keys.Cast<object>()) && keys.All(key => AreEqual(a[key], b[key]));
+        }
         var (items, otherItems) = (((IEnumerable)first).Cast<object?>(), ((IEnumerable)second).Cast<object?>());
         return IsSet(first) && IsSet(second)
             ? items.ToHashSet().SetEquals(otherItems)

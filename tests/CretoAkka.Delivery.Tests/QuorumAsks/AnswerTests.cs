@@ -142,6 +142,7 @@ public sealed class AnswerTests : QuorumGroup
             bytes => bytes.ToImmutableArray(), bytes => (1, bytes), bytes => new Digest(bytes), bytes => new { bytes },
             bytes => new[] { new Digest(bytes) }, bytes => new Dictionary<int, byte[]> { [1] = bytes },
             bytes => bytes.ToList(), bytes => bytes.ToHashSet(), Convert.ToHexString,
+            bytes => (bytes, default(ImmutableArray<int>)),
         ];
 
         Assert.All(forms, form =>
@@ -159,7 +160,11 @@ public sealed class AnswerTests : QuorumGroup
         foreach (var name in "abcde")
             Behaviours[$"{name}"] = Answer((int)name);
         Func<int, object>[] forms =
-            [number => new Page { Version = number }, number => "a".GroupBy(_ => number).ToList()];
+        [
+            number => new Page { Version = number },
+            number => "a".GroupBy(_ => number).ToList(),
+            number => new SortedDictionary<int, int>(Comparer<int>.Create((_, _) => 0)) { [number] = 1 },
+        ];
 
         Assert.All(forms, form => Failure(new() { AgreeOn = form }));
     }

@@ -72,6 +72,23 @@ public sealed class HedgedLoadTests : TwoNodes
     }
 
     [Fact]
+    public void One_slow_request_does_not_keep_a_member_from_standing_in()
+    {
+        var delay = 0;
+        StartHolders("bc", (_, context) =>
+            context.System.Scheduler.ScheduleTellOnce(delay, context.Sender, 1, context.Self));
+        Network.Wire("c", "a").Latency = Ms(3);
+        WarmUp();
+        delay = 3000;
+        _ = A.Circuits.AskQuorum<int>("fetch", new() { Among = ["c"] });
+        Pass(0.1);
+
+        (delay, B.IsPaused) = (0, true);
+
+        Assert.InRange(Burst<int>("bc", 1), 0, 0.03);
+    }
+
+    [Fact]
     public void One_failing_shard_does_not_move_the_reads_of_the_others_away()
     {
         var read = 0;
