@@ -31,6 +31,7 @@ internal sealed record Scenario(
     public Layout Layout { get; init; }
 
     public string Hocon => FormattableString.Invariant($"""
+        creto.session.open-paths = ["/user/log"]
         creto.session.detours = {(Detours ? "on" : "off")}
         creto.quorum.fault-model = {(HasKeys ? "byzantine" : "crash")}
         creto.circuit-breaker.fallback.hold-while-open = {(HoldsWhileOpen ? "on" : "off")}

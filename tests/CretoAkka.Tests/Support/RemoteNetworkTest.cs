@@ -61,7 +61,8 @@ public abstract class RemoteNetworkTest : TestKit
         bool isNamed = true,
         string? system = null,
         TimeProvider? time = null,
-        bool detours = false)
+        bool detours = false,
+        string? target = null)
     {
         peer ??= TestSettings.Peer with
         {
@@ -78,6 +79,7 @@ public abstract class RemoteNetworkTest : TestKit
             {
                 AcknowledgeProcessed = processed,
                 Detours = detours,
+                OpenPaths = target is null ? [] : [$"/user/{target}"],
                 ProbeInterval = probeInterval ?? settings.Session.ProbeInterval,
             },
         };

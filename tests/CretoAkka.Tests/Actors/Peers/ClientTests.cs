@@ -193,7 +193,7 @@ public sealed class ClientTests : RemoteNetworkTest
         _target.ExpectMsg("question", Wait);
         var namesake = CreateTestProbe(_server.System);
         _server.Circuits.Supervisor.Tell(
-            new SessionProtocol.Hello("client", Nonce: 7, Incarnation: 7, Ping: 1, 1, 5), namesake);
+            new SessionProtocol.Hello("client", Nonce: 7, Incarnation: 7, Ping: 1, 1, 6), namesake);
         namesake.ExpectMsg<SessionProtocol.Welcome>(Wait);
 
         _target.LastSender.Tell("answer");

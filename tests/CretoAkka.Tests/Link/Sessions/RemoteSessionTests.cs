@@ -146,7 +146,8 @@ public sealed class RemoteSessionTests : RemoteNetworkTest
         using var ofA = new Ed25519PeerAuthenticator(keys["a"].PrivateKey, known);
         using var ofB = new Ed25519PeerAuthenticator(keys["b"].PrivateKey, known);
         using var own = new Ed25519PeerAuthenticator(Ed25519PeerAuthenticator.CreateKeyPair().PrivateKey, known);
-        var (a, b, impostor) = (Node("a", by: ofA), Node("b", by: ofB), Node("b", by: own));
+        var (a, b, impostor) =
+            (Node("a", by: ofA, target: "near"), Node("b", by: ofB, target: "far"), Node("b", by: own));
         var (near, far) = (CreateTestProbe(a, "near"), CreateTestProbe(b, "far"));
         b.Circuits.AddPeer("a", a.AddressOf("near"));
         impostor.Circuits.AddPeer("a", a.AddressOf("near"));

@@ -27,7 +27,7 @@ public sealed class RemoteSizeTests : RemoteNetworkTest
         using var ofA = new Ed25519PeerAuthenticator(keys[nameA].PrivateKey, known);
         using var ofB = new Ed25519PeerAuthenticator(keys[nameB].PrivateKey, known);
         var a = Node(nameA, by: isAuthenticated ? ofA : null);
-        var b = Node(nameB, by: isAuthenticated ? ofB : null);
+        var b = Node(nameB, by: isAuthenticated ? ofB : null, target: "t" + Long);
         var target = CreateTestProbe(b, "t" + Long);
         a.Circuits.AddPeer(nameB, b.AddressOf("t" + Long));
 
