@@ -25,20 +25,31 @@ public sealed class RepairTests : TwoNodes
         }
         Network.Introduce();
         var store = new ShardedStore(A.Circuits, maps["a"]);
+        // In an actor, the steps of a write follow each other on the network's thread.
+        var client = A.System.ActorOf(Act.On((action, _) => ((Action)action)()));
 
         for (var outage = 1; outage <= 2; outage++)
         {
             Cut();
             Pass(5);
-            _ = Finish(store.WriteAsync("missed", $"{outage}"));
+            Write("missed", $"{outage}");
             Pass(15);
             Network.Wire("a", "b").IsCut = Network.Wire("b", "a").IsCut = false;
             Pass(15);
             Assert.NotEqual($"{outage}", ValueOnB());
 
-            _ = Finish(store.WriteAsync("other", "value"));
+            Write("other", "value");
 
             Assert.Equal($"{outage}", ValueOnB());
+        }
+        Assert.Empty(Network.WokenByOtherThreads);
+
+        void Write(string key, string value)
+        {
+            Task write = null!;
+            client.Tell(new Action(() => write = store.WriteAsync(key, value)));
+            Network.Settle();
+            _ = Finish(write);
         }
 
         string? ValueOnB()
