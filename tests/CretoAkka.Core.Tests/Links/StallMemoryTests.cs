@@ -1,4 +1,4 @@
-using CretoAkka.Core.Links;
+using CretoAkka.Core.Links.Outbound;
 
 namespace CretoAkka.Core.Tests.Links;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
-using CretoAkka.Core.Links;
+using CretoAkka.Core.Links.Outbound;
 using CretoAkka.Gates;
 using CretoAkka.Metrics;
 

@@ -1,4 +1,4 @@
-using CretoAkka.Core.Links;
+using CretoAkka.Core.Links.Outbound;
 using CretoAkka.Core.Sessions;
 
 namespace CretoAkka.Simulation.Links;

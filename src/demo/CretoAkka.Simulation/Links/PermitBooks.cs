@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using CretoAkka.Calls;
 using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
-using CretoAkka.Core.Links;
+using CretoAkka.Core.Links.Outbound;
 using CretoAkka.Gates;
 using CretoAkka.Simulation.Engine;
 

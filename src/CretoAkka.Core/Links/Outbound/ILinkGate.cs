@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using CretoAkka.Core.Circuits;
 
-namespace CretoAkka.Core.Links;
+namespace CretoAkka.Core.Links.Outbound;
 
 /// <summary>
 /// The interface through which an <see cref="OutboundLink{TItem, TPermit}"/> gets permits from the peer's circuit and

@@ -1,6 +1,6 @@
 using CretoAkka.Core.Circuits;
 
-namespace CretoAkka.Core.Links;
+namespace CretoAkka.Core.Links.Outbound;
 
 /// <summary>Gives all parts of an outbound link access to the peer's circuit and to the link's settings.</summary>
 internal abstract class LinkCircuit(LinkPolicy policy)

@@ -1,6 +1,6 @@
 using CretoAkka.Core.Queues;
 
-namespace CretoAkka.Core.Links;
+namespace CretoAkka.Core.Links.Outbound;
 
 /// <summary>
 /// Remembers which process may already have each message that a new session sends again. A peer can return to an older

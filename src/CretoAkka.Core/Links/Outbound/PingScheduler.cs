@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using CretoAkka.Core.Circuits;
 
-namespace CretoAkka.Core.Links;
+namespace CretoAkka.Core.Links.Outbound;
 
 /// <summary>
 /// Decides when to ping a peer, and reports the outcomes. Pings open a session, check a peer whose circuit is open, and

@@ -1,4 +1,4 @@
-namespace CretoAkka.Core.Links;
+namespace CretoAkka.Core.Links.Outbound;
 
 /// <summary>
 /// Prevents a peer from avoiding failures by restarting, by forgetting its session or by contradicting itself. Not

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace CretoAkka.Core.Links;
+namespace CretoAkka.Core.Links.Outbound;
 
 /// <summary>
 /// Tracks the unanswered pings. The latest timed-out pings are kept too, because a late answer still opens a session

@@ -1,4 +1,4 @@
-namespace CretoAkka.Core.Links;
+namespace CretoAkka.Core.Links.Outbound;
 
 /// <summary>
 /// Keeps a session's timeout steady on a link that stalls repeatedly, for example because of TCP retransmissions. The

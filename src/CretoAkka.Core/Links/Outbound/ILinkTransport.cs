@@ -1,7 +1,7 @@
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
 
-namespace CretoAkka.Core.Links;
+namespace CretoAkka.Core.Links.Outbound;
 
 /// <summary>
 /// The transport of an <see cref="OutboundLink{TItem, TPermit}"/>. It sends pings and frames to the peer, and is

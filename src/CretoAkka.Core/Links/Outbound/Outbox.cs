@@ -1,7 +1,7 @@
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
 
-namespace CretoAkka.Core.Links;
+namespace CretoAkka.Core.Links.Outbound;
 
 /// <summary>
 /// Dequeues and completes the messages of a link, and notifies the transport of each step. Not thread-safe.

@@ -1,4 +1,4 @@
-namespace CretoAkka.Core.Links;
+namespace CretoAkka.Core.Links.Outbound;
 
 /// <summary>Computes how long the peer may take to answer a marker or a ping. Not thread-safe.</summary>
 /// <remarks>

@@ -3,7 +3,7 @@ using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Core.Streams;
 
-namespace CretoAkka.Core.Links;
+namespace CretoAkka.Core.Links.Outbound;
 
 /// <summary>Picks the message that each stream of a session sends next. Not thread-safe.</summary>
 /// <remarks>

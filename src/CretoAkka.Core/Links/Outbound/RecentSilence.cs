@@ -1,4 +1,4 @@
-namespace CretoAkka.Core.Links;
+namespace CretoAkka.Core.Links.Outbound;
 
 /// <summary>
 /// Measures how long a peer was silent and how long it was responsive in the recent past, and derives a penalty: the

@@ -1,4 +1,4 @@
-namespace CretoAkka.Core.Links;
+namespace CretoAkka.Core.Links.Outbound;
 
 /// <summary>
 /// Learns how long the peer's target takes to confirm a message, so that a slow target is not mistaken for a flapping

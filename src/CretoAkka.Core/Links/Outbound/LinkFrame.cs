@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
 
-namespace CretoAkka.Core.Links;
+namespace CretoAkka.Core.Links.Outbound;
 
 /// <summary>
 /// The unit that an <see cref="OutboundLink{TItem, TPermit}"/> sends to one process of the peer: a batch of messages

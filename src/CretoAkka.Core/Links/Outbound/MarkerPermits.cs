@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Sessions;
 
-namespace CretoAkka.Core.Links;
+namespace CretoAkka.Core.Links.Outbound;
 
 /// <summary>
 /// Gets a permit from the circuit for each marker, and reports the marker's outcome to the circuit. A marker is a
