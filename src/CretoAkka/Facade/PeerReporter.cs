@@ -27,7 +27,7 @@ internal sealed class PeerReporter(PeerTable peers)
             Address = gate.Peer.Address ?? gate.Peer.OwnTransport?.Target,
             NeedsRestart = gate.Peer.Quarantine != RemoteQuarantine.None,
             HasQuarantinedThisNode = gate.Peer.Quarantine == RemoteQuarantine.ByPeer,
-            MissingTarget = gate.Peer.Session.MissingTarget?.At(gate.Now),
+            MissingTarget = gate.Peer.MissingTarget?.At(gate.Now),
             SilentFor = SilenceOf(gate),
             LostMessages = gate.Peer.Counters.LostMessages,
             SentBytes = gate.Peer.Counters.SentBytes,

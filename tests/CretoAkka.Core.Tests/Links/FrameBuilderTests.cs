@@ -171,10 +171,10 @@ public sealed class FrameBuilderTests : LinkWorld
         else
             AdvanceWatermark("log", 1);
         Advance();
-        Assert.Equal((why, true), (Ends["state"], Peer.IsJoining));
+        Assert.Equal((why, true), (Ends["state"], Peer.Link.IsJoining));
 
         Exchange(T / 5);
-        Assert.False(Peer.IsJoining);
+        Assert.False(Peer.Link.IsJoining);
         Assert.Single(Sent);
     }
 
@@ -204,11 +204,9 @@ public sealed class FrameBuilderTests : LinkWorld
     [Fact]
     public void A_refused_chunk_ends_its_message_and_the_next_message_follows()
     {
-        (Peer.Target.Exists, Peer.TargetTimeout) = (false, TimeSpan.Zero);
+        Peer.MaxMessageBytes = 99 * Kilobyte;
         Send("state", 100 * Kilobyte, MessageClass.Bulk);
         Send("next", of: MessageClass.Bulk);
-        Arrive();
-        Peer.Target.Exists = true;
         Acknowledge();
 
         Assert.Equal(["state", "next"], Sent);

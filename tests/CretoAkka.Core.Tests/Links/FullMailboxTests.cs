@@ -13,8 +13,10 @@ public sealed class FullMailboxTests : LinkWorld
     {
         Open();
         Peer.Target.IsPaused = true;
-        Send(Many(128), Kilobyte);
-        Exchange(T / 5);
+        Send(Many(127), Kilobyte);
+        Exchange(T / 10);
+        Send("128", Kilobyte); // Each frame makes the peer read the mailbox.
+        Exchange(T / 10);
         Frames.Clear();
     }
 
@@ -198,7 +200,7 @@ public sealed class FullMailboxTests : LinkWorld
         Assert.Equal(pings, Hellos.Count);
 
         Peer.Process(1, Now);
-        Peer.ReadMailbox(Now);
+        Peer.Link.Advance(Peer.TargetTimeout, Now);
         Acknowledge();
         Assert.Equal(pings + 1, Hellos.Count);
     }

@@ -1,13 +1,14 @@
+using CretoAkka.Core.Links.Inbound;
 using CretoAkka.Core.Mailboxes;
 
 namespace CretoAkka.Core.Tests.Links;
 
 /// <summary>
-/// The actor to which an <see cref="LinkPeer"/> delivers: a mailbox that a test can stop and start.
+/// The actor to which a <see cref="LinkPeer"/> delivers: a mailbox that a test can stop and start.
 /// </summary>
-internal sealed class TargetActor
+internal sealed class TargetActor : ITargetActor
 {
-    private readonly Queue<(string Message, long Delivery)> _mailbox = [];
+    private readonly Queue<(string Message, long? Delivery)> _mailbox = [];
 
     public bool Exists { get; set; } = true;
 
@@ -17,18 +18,29 @@ internal sealed class TargetActor
     /// <summary>The messages that have left the mailbox.</summary>
     public List<string> Processed { get; } = [];
 
-    public MailboxReading Reading => new(Processed.Count, _mailbox.Count);
+    public bool HasStopped => false;
 
-    public void Tell(string message, long delivery) => _mailbox.Enqueue((message, delivery));
+    public bool MayReorder => false;
 
-    /// <summary>
-    /// Processes the next message, and returns its delivery number. Returns null if the mailbox is empty.
-    /// </summary>
-    public long? ProcessNext()
+    public MailboxReading? ReadMailbox() => Exists ? new(Processed.Count, _mailbox.Count) : null;
+
+    public void ReportStuck(TimeSpan now) => Assert.NotEmpty(_mailbox);
+
+    public void ReportFlood(int waiting, TimeSpan now) => Assert.InRange(waiting, 0, _mailbox.Count);
+
+    public void ExpectProgress(TimeSpan by)
     {
-        if (!_mailbox.TryDequeue(out var next))
-            return null;
-        Processed.Add(next.Message);
-        return next.Delivery;
+    }
+
+    public void Tell(string message, long? delivery) => _mailbox.Enqueue((message, delivery));
+
+    /// <summary>Processes the next message, if there is one, and gives the number that it must confirm.</summary>
+    public bool TryProcess(out long? delivery)
+    {
+        var hasMessage = _mailbox.TryDequeue(out var next);
+        if (hasMessage)
+            Processed.Add(next.Message);
+        delivery = next.Delivery;
+        return hasMessage;
     }
 }

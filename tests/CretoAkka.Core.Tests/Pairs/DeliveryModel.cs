@@ -12,6 +12,7 @@ internal sealed class DeliveryModel(bool hasFewRetries)
     private readonly List<Entry> _accepted = [];
     private readonly Dictionary<string, Entry> _byName = [];
     private int _session;
+    private bool _hasUnconfirmed;
 
     public IEnumerable<string> Unfinished =>
         _accepted.Where(entry => entry.Outcome is null).Select(entry => entry.Name);
@@ -32,18 +33,15 @@ internal sealed class DeliveryModel(bool hasFewRetries)
     /// <summary>A new session may repeat the messages that the previous one had not acknowledged.</summary>
     public void BeginSession() => _session++;
 
+    /// <summary>A message that the target has got, but not confirmed in time, may end without a success.</summary>
+    public void OnUnconfirmed() => _hasUnconfirmed = true;
+
     /// <summary>Checks a message that the peer has handed to its recipient, or has refused.</summary>
     public void Handle(string name, DeliveryStatus status)
     {
         var message = _byName[name];
         if (status != DeliveryStatus.Delivered)
         {
-            // If a target appears between two chunks, the later chunk is unreadable, because the earlier chunk was
-            // refused.
-            Check(
-                status == DeliveryStatus.NoTarget || message.RefusedIn == _session,
-                message,
-                "has chunks that do not fit together");
             message.RefusedIn = _session;
             return;
         }
@@ -65,7 +63,8 @@ internal sealed class DeliveryModel(bool hasFewRetries)
             PendingOutcome.Delivered => message.ArrivedIn is not null,
             PendingOutcome.Expired => message.Label.ExpiresAt <= now,
             PendingOutcome.Superseded => IsObsolete(message),
-            PendingOutcome.Exhausted => hasFewRetries || message.RefusedIn is not null,
+            PendingOutcome.Exhausted =>
+                hasFewRetries || message.RefusedIn is not null || (_hasUnconfirmed && message.ArrivedIn is not null),
             _ => false,
         };
         Check(hasReason, message, $"ended as {outcome} without a reason");

@@ -28,7 +28,7 @@ internal sealed class Successions(IEnumerable<Peer> peers)
     /// that have moved to another node. The process may still reply to the senders of those messages.
     /// </summary>
     public IEnumerable<Peer> FormerNamesOf(Peer peer) => peers
-        .Where(other => other != peer && (_moved.ContainsKey(other) || IsClientOf(other, peer.Session.Incarnation)));
+        .Where(other => other != peer && (_moved.ContainsKey(other) || IsClientOf(other, peer.InboundProcess)));
 
     /// <summary>
     /// Makes a peer the successor of the clients at its new address. If that waited for the peer's first answer, a
@@ -38,7 +38,7 @@ internal sealed class Successions(IEnumerable<Peer> peers)
     {
         if (peer is not { HasSession: true, Node: { } node })
             return;
-        var clients = peers.Where(other => other is { TakesMessages: false, Session.Incarnation: not 0 }
+        var clients = peers.Where(other => other is { TakesMessages: false, InboundProcess: not 0 }
             && other.Origin is { IsDisconnected: false } origin && origin.Address == node);
         lock (_lock)
             Begin(peer, clients);
@@ -101,5 +101,5 @@ internal sealed class Successions(IEnumerable<Peer> peers)
     }
 
     private static bool IsClientOf(Peer peer, long incarnation) =>
-        incarnation != 0 && !peer.TakesMessages && peer.Session.Incarnation == incarnation;
+        incarnation != 0 && !peer.TakesMessages && peer.InboundProcess == incarnation;
 }

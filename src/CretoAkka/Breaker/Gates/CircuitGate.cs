@@ -96,7 +96,7 @@ internal sealed class CircuitGate : ICircuitView
     public PeerReach Reach => Reachability.Of(this);
 
     /// <inheritdoc cref="PeerReport.Via"/>
-    public PeerId? Via => Peer.Session.Carrier is { } name && Reach == PeerReach.Reached ? name : (PeerId?)null;
+    public PeerId? Via => Peer.Carrier is { } name && Reach == PeerReach.Reached ? name : (PeerId?)null;
 
     /// <inheritdoc cref="IsolationLease.IsPresumedAbsent"/>
     public bool IsPresumedAbsent => _lease.IsPresumedAbsent;

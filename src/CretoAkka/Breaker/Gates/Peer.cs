@@ -84,14 +84,32 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     /// <summary>The application's health check. Null if none is set, or if the peer is pinged instead.</summary>
     public HealthCheck? HealthCheck { get => IsPinged ? null : _healthCheck; set => _healthCheck = value; }
 
-    /// <summary>The status of the peer's queue. Only its channel sets it.</summary>
+    /// <summary>The status of the peer's queue. Only <c>SendQueue</c> sets it.</summary>
     public volatile ChannelStatus Channel = ChannelStatus.Idle;
 
-    /// <summary>The status of the sessions with the peer. Only they set it, on the circuit's actor.</summary>
-    public volatile SessionStatus Session = SessionStatus.None;
+    /// <summary>Whether the direct session works, and can carry detours. Only <c>SessionPaths</c> sets it.</summary>
+    public volatile bool IsDirect;
 
-    /// <summary>Whether Akka.Remote has quarantined the connection. Only the remote sensor sets it.</summary>
+    /// <summary>The member through which frames go to the peer, or null. Only <c>SessionPaths</c> sets it.</summary>
+    public volatile string? Carrier;
+
+    /// <summary>
+    /// Whether any other name at the peer's address shows another node, because the peer has answered there under its
+    /// own name, or another node already has. Only <c>NameCheck</c> sets it.
+    /// </summary>
+    public volatile bool MustGiveOwnName;
+
+    /// <summary>The actor that the peer's messages do not find, or null. Only <c>TargetDispatcher</c> sets it.</summary>
+    public volatile MissingTarget? MissingTarget;
+
+    /// <summary>Whether Akka.Remote has quarantined the connection. Only <c>RemoteSensor</c> sets it.</summary>
     public volatile RemoteQuarantine Quarantine;
+
+    /// <summary>
+    /// The process whose frames last came under the peer's name. 0 if none have, or with keys. Only
+    /// <c>InboundSession</c> sets it.
+    /// </summary>
+    public long InboundProcess { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>The node that last opened a session under the peer's name. Null if none has.</summary>
     public PeerOrigin? Origin => _origin;
@@ -110,13 +128,6 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     {
         get => new(Volatile.Read(ref _candidateAt));
         set => Volatile.Write(ref _candidateAt, value.Ticks);
-    }
-
-    /// <summary>When the peer was last seen to flood an actor of this node. Zero if it never was.</summary>
-    public TimeSpan FloodedAt
-    {
-        get => new(Volatile.Read(ref _floodedAt));
-        set => Volatile.Write(ref _floodedAt, value.Ticks);
     }
 
     /// <summary>The counters of the peer's calls and messages.</summary>
@@ -209,6 +220,9 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
             ChangeRole(static role => role with { WasHeard = true });
     }
 
+    /// <summary>Records that the peer sends more than an actor of this node can handle.</summary>
+    public void OnFlood(TimeSpan now) => Volatile.Write(ref _floodedAt, now.Ticks);
+
     /// <summary>Records that the peer is a member.</summary>
     public void OnMember()
     {
@@ -229,7 +243,8 @@ internal sealed class Peer(PeerId id, PeerSettings settings)
     public TimeSpan? FastestAnswer(TimeSpan now) => Volatile.Read(ref _answers)?.Fastest(now);
 
     /// <summary>Returns whether the peer sends more than an actor of this node can handle.</summary>
-    public bool IsFlooding(TimeSpan now) => FloodedAt is { Ticks: > 0 } at && now - at < FloodShownFor;
+    public bool IsFlooding(TimeSpan now) =>
+        Volatile.Read(ref _floodedAt) is > 0 and var at && now - new TimeSpan(at) < FloodShownFor;
 
     /// <summary>Tells the circuit's actor a message that will take room in the queue without asking for it.</summary>
     public void Send(object command)

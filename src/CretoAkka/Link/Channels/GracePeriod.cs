@@ -111,7 +111,7 @@ internal sealed class GracePeriod(FallbackSettings limits, TimeSpan began, TimeS
     // behind the larger backlog.
     private bool HasGrace(Circuit circuit, Peer peer) => circuit.OpenedBy == OutcomeSource.Session
         || (circuit.Mode != CircuitMode.Quarantined && peer.HasSession
-            && (limits.DrainRate == 0 || peer.Session.Carrier is not null));
+            && (limits.DrainRate == 0 || peer.Carrier is not null));
 
     private bool IsBack(TimeSpan now) => Times.Since(_return?.GraceBegan, now) < FullLength;
 

@@ -50,11 +50,9 @@ internal readonly record struct RouteEnvelope(int Serializer, ulong From, ulong 
         return hash;
     }
 
-    /// <summary>
-    /// Returns whether a message from a peer is a reply, that is, addressed to an actor other than the target actor.
-    /// </summary>
-    public static bool IsReply(int serializer, string manifest) =>
-        serializer == Number && Read(manifest) is { Envelope.To: not 0 };
+    /// <summary>Returns <see cref="To"/> of a message from a peer, or 0 if the message is no reply.</summary>
+    public static ulong RecipientOf(in Payload message) =>
+        message.Serializer == Number && Read(message.Manifest) is var (envelope, _) ? envelope.To : 0;
 
     /// <summary>Returns a message's manifest with this envelope prepended.</summary>
     public string Write(string manifest)

@@ -27,7 +27,7 @@ internal sealed class NameCheck(Peer peer, NodeContext node)
     /// </remarks>
     public static bool IsAnotherNode(Peer peer, Address address, string name, NodeContext node) =>
         name != peer.Id.Value
-        && (peer.Session.MustGiveOwnName
+        && (peer.MustGiveOwnName
             || (name != address.System && PeerId.IsValid(name)
                 && AddressOf(node.Peers.Find(name)?.Peer.Address) is { } other && other != address));
 
@@ -38,7 +38,7 @@ internal sealed class NameCheck(Peer peer, NodeContext node)
     /// </remarks>
     public bool IsAnotherNode(string name, long incarnation) => _address is not null
         ? IsAnotherNode(peer, _address, name, node)
-        : peer is { TakesMessages: false, Session.Incarnation: not 0 and var known } && known != incarnation;
+        : peer is { TakesMessages: false, InboundProcess: not 0 and var known } && known != incarnation;
 
     /// <summary>Forgets the earlier answers, because the application has given the peer an address again.</summary>
     /// <returns>Whether the peer is now at another node.</returns>
@@ -70,7 +70,7 @@ internal sealed class NameCheck(Peer peer, NodeContext node)
         return !isAnother;
     }
 
-    private void RequireOwnName(bool isRequired) => peer.Session = peer.Session with { MustGiveOwnName = isRequired };
+    private void RequireOwnName(bool isRequired) => peer.MustGiveOwnName = isRequired;
 
     private static Address? AddressOf(string? path) => path is null ? null : RemoteTransport.Parse(path).Address;
 }

@@ -1,7 +1,7 @@
 using CretoAkka.Authentication;
 using CretoAkka.Circuits;
 using CretoAkka.Configuration;
-using CretoAkka.Core.Streams;
+using CretoAkka.Core.Links.Inbound;
 using CretoAkka.Gates;
 using CretoAkka.Logs;
 using CretoAkka.Payloads;
@@ -75,19 +75,20 @@ internal sealed record NodeContext(
     /// <summary>How late this node's timers may fire.</summary>
     public TimeSpan TimerLateness { get; init; }
 
-    /// <summary>The memory budget for partly received large messages, shared by all peers.</summary>
-    public ReassemblyBudget Reassemblies { get; } = new(
-        Math.Max(Settings.Fallback.Sizes.AssuredBytes, (long)Codec.MaxMessageBytes + RouteEnvelope.Characters),
-        Settings.Session.DeliveryTimeoutFor(Settings.Default));
+    /// <inheritdoc cref="ReceivingNode"/>
+    public ReceivingNode Receiving { get; } = new(
+        Incarnation,
+        new(
+            Math.Max(Settings.Fallback.Sizes.AssuredBytes, (long)Codec.MaxMessageBytes + RouteEnvelope.Characters),
+            Settings.Session.DeliveryTimeoutFor(Settings.Default)),
+        Settings.Session.StuckTimeout,
+        Settings.Session.AcknowledgeProcessed ? new() : null);
 
     /// <inheritdoc cref="HeapGuard"/>
     public required HeapGuard Heap { get; init; }
 
     /// <summary>Keeps the memory of a backlog close to its counted bytes.</summary>
     public BacklogCompactor Compactor => field ??= new(Codec, Queues);
-
-    /// <summary>The order and the progress of the deliveries that target actors have to confirm.</summary>
-    public DeliveryProgress Deliveries { get; } = new();
 
     /// <summary>The local actors that get messages from peers.</summary>
     public required Recipients Recipients { get; init; }
@@ -110,7 +111,7 @@ internal sealed record NodeContext(
         var state = InboundSessions.Find(sender);
         if (state?.IsRepeated(delivery) == true)
             return;
-        Deliveries.OnConfirmed(delivery, now);
+        Receiving.Confirmations?.OnConfirmed(delivery, now);
         state?.Confirm(delivery, now);
     }
 }

@@ -1,22 +1,25 @@
+using System.Collections.Immutable;
+using CretoAkka.Core.Links.Inbound;
 using CretoAkka.Core.Links.Outbound;
 using CretoAkka.Core.Sessions;
+using CretoAkka.Simulation.Engine;
 
 namespace CretoAkka.Simulation.Links;
 
 /// <summary>
-/// The receiving side of one peer's sessions. As in the library, a hello may be stale, so it only proposes a session.
-/// The active session continues until the first frame of the proposed session arrives.
+/// Answers the hellos of one peer, and passes its frames to the production <see cref="InboundLink{TPart, TMessage}"/>.
+/// As in the library, a hello may be stale, so the active session continues until a frame of the new one arrives.
 /// </summary>
 internal sealed class Inbound(ILinkHost host, int peer, SessionPolicy policy)
 {
     private const int MaxPast = 16;
 
     private readonly Queue<ulong> _past = new(MaxPast);
-    private SessionInbox? _active;
+    private Session? _active;
     private ulong? _proposed;
 
     /// <summary>When the next acknowledgement is due, or null if there is nothing to acknowledge.</summary>
-    public TimeSpan? NextDue => _active?.AckDueAt;
+    public TimeSpan? NextDue => _active?.Link.AckDueAt;
 
     /// <summary>Handles a hello or a frame of the peer. Call <see cref="Advance"/> afterwards.</summary>
     /// <returns>Whether it contained a new message or chunk.</returns>
@@ -39,8 +42,8 @@ internal sealed class Inbound(ILinkHost host, int peer, SessionPolicy policy)
     /// <summary>Sends an acknowledgement if one is due.</summary>
     public void Advance(TimeSpan now)
     {
-        if (_active?.AckDueAt <= now)
-            host.Transmit(peer, new LinkMessage.Acknowledged(_active.CreateAck(now)));
+        if (_active?.Link.AckDueAt <= now)
+            host.Transmit(peer, new LinkMessage.Acknowledged(_active.Link.CreateAck(now)));
     }
 
     private bool IsActive(ulong nonce) => nonce == _active?.Nonce;
@@ -58,8 +61,19 @@ internal sealed class Inbound(ILinkHost host, int peer, SessionPolicy policy)
     {
         if (!IsActive(frame.Nonce))
             Activate(frame.Nonce);
-        return _active!.Deliver(frame, now);
+        var arrived = new InboundFrame<ParcelPart>(frame.Position, frame.Marker, frame.IsFollowed, PartsOf(frame));
+        ViolationException.Unless(
+            arrived.IsWellFormed && frame.Messages.Length <= policy.FrameMessages, "failure-detection",
+            $"a frame has {frame.Messages.Length} messages, more than a receiver accepts");
+        return _active!.Link.Receive(arrived, _active.Target, new(Actor: null, IsAwaited: false, policy.MaxTimeout, now));
     }
+
+    private static ImmutableArray<ParcelPart> PartsOf(LinkFrame<Parcel> frame) => ImmutableArray.CreateRange(
+        frame.Messages,
+        static (one, chunk) => chunk is { Length: var length }
+            ? new ParcelPart(one.Number, one.Item, length) { Data = new byte[length] }
+            : new(one.Number, one.Item, one.Item.Bytes),
+        frame.Position.Chunk);
 
     private void Activate(ulong nonce)
     {
@@ -69,7 +83,11 @@ internal sealed class Inbound(ILinkHost host, int peer, SessionPolicy policy)
                 _past.Dequeue();
             _past.Enqueue(_active.Nonce);
         }
-        _active = new(host, peer, policy, nonce);
+        var node = new ReceivingNode(
+            host.Incarnation, new(long.MaxValue, policy.MaxTimeout), StuckTimeout: TimeSpan.Zero, Confirmations: null);
+        _active = new(nonce, new(node, policy, nonce), new(host, peer, nonce));
         _proposed = null;
     }
+
+    private sealed record Session(ulong Nonce, InboundLink<ParcelPart, Parcel> Link, ParcelTarget Target);
 }

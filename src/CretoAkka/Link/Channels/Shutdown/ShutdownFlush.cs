@@ -3,6 +3,7 @@ using Akka.Event;
 using CretoAkka.AkkaInternals;
 using CretoAkka.Configuration;
 using CretoAkka.Core;
+using CretoAkka.Core.Links.Inbound;
 using CretoAkka.Payloads;
 using CretoAkka.Sessions;
 using CretoAkka.Sessions.Inbound;

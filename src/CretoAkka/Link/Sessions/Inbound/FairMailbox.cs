@@ -56,7 +56,7 @@ internal sealed class FairMailbox(ITimeProvider clock) : IMessageQueue, IUnbound
             if (peer is null)
                 _queue.EnqueueLocal(envelope, PassesNothing(envelope.Message));
             else
-                _queue.Enqueue(envelope, peer, isClient, circuit?.Peer.Session.Incarnation ?? 0);
+                _queue.Enqueue(envelope, peer, isClient, circuit?.Peer.InboundProcess ?? 0);
             _count = _queue.Count;
         }
     }

@@ -91,12 +91,12 @@ internal sealed class InboundAuthenticator(
     /// </summary>
     public bool TryAdvanceMarker(long marker, TimeSpan now)
     {
-        var inbox = sessions.Inbox!;
+        var session = sessions.Active!;
         if (now - _pastMarkers.At >= MaxLeadOfCopy)
-            _pastMarkers = (_pastMarkers.Newer, inbox.HighestMarker, now);
-        if (marker <= inbox.HighestMarker)
+            _pastMarkers = (_pastMarkers.Newer, session.HighestMarker, now);
+        if (marker <= session.HighestMarker)
             return false;
-        inbox.HighestMarker = marker;
+        session.HighestMarker = marker;
         return true;
     }
 
@@ -152,7 +152,8 @@ internal sealed class InboundAuthenticator(
     // Only a frame with something new resumes a displaced session. Otherwise replays would disturb the active one.
     private bool TryResume(SessionRecord session, AuthenticatedFrame verified)
     {
-        if (session.Inbox is not { } inbox || Mac.Frame(verified) is not { } frame || IsReplayed(frame, inbox))
+        if (session.Link is not { } link || Mac.Frame(verified) is not { } frame
+            || (frame.Marker <= session.HighestMarker && !link.Awaits(frame.Content)))
         {
             anomalies.Increment(SessionAnomaly.WrongNonce);
             return false;
@@ -160,7 +161,4 @@ internal sealed class InboundAuthenticator(
         sessions.Activate(session);
         return true;
     }
-
-    private static bool IsReplayed(Frame frame, Inbox inbox) =>
-        frame.Marker <= inbox.HighestMarker && !inbox.Awaits(frame);
 }

@@ -110,7 +110,7 @@ internal sealed class MailboxLimit(ICircuitView view, NodeContext node)
         IsReached = !node.Heap.HasRoomFor(total, now);
         if (!IsReached)
             return hasProgress;
-        view.Peer.FloodedAt = now;
+        view.Peer.OnFlood(now);
         node.MessageLog.Inbound.MailboxLimit(view.Peer.Id, _backlogs.MaxBy(pair => pair.Value.Bytes).Key.Path);
         return hasProgress;
     }

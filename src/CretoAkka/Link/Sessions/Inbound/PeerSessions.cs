@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 using CretoAkka.Core;
+using CretoAkka.Core.Links.Inbound;
 using CretoAkka.Core.Queues;
+using CretoAkka.Payloads;
 
 namespace CretoAkka.Sessions.Inbound;
 
@@ -54,10 +56,10 @@ internal sealed class PeerSessions
     /// <summary>The sessions in all states. No state may change while you enumerate them.</summary>
     public ReadOnlySpan<SessionRecord> All => CollectionsMarshal.AsSpan(_records);
 
-    /// <summary>The inbox of the active session. Null before the first frame.</summary>
-    public Inbox? Inbox => Active?.Inbox;
+    /// <summary>The link of the active session. Null before the first frame.</summary>
+    public InboundLink<Payload, ReadMessage>? Link => Active?.Link;
 
-    /// <summary>The number at which the deliveries of a new inbox begin.</summary>
+    /// <summary>The number at which the deliveries of a new link begin.</summary>
     public long FirstDelivery { get; private set; } = 1;
 
     /// <summary>The number of sessions that have begun and not ended, when the active one last changed.</summary>
@@ -101,14 +103,14 @@ internal sealed class PeerSessions
             return;
         if (Active is { } previous)
         {
-            FirstDelivery = previous.Inbox?.NextDelivery ?? FirstDelivery;
-            previous.Inbox?.OnDisplaced();
+            FirstDelivery = previous.Link?.NextDelivery ?? FirstDelivery;
+            previous.Link?.OnDisplaced();
             Enter(previous, SessionState.Displaced);
         }
         Enter(session, SessionState.Active);
         _latest = session;
         _records.FindAll(
-            other => other.State == SessionState.Displaced && (other.HasCircuitOf(session) || other.Inbox is null))
+            other => other.State == SessionState.Displaced && (other.HasCircuitOf(session) || other.Link is null))
             .ForEach(End);
         Count = CountBegun();
         Forget(Oldest(SessionState.Ended, keep: MaxEnded).Contains);
@@ -135,7 +137,7 @@ internal sealed class PeerSessions
         lock (Lock)
         {
             foreach (var session in _records)
-                session.Inbox?.Confirm(delivery, now);
+                session.Link?.Confirm(delivery, now);
             moved = _latest?.Owner == this ? null : _latest;
         }
         while (moved?.Owner is { } owner)
@@ -144,7 +146,7 @@ internal sealed class PeerSessions
             {
                 if (moved.Owner != owner)
                     continue; // It has moved again.
-                moved.Inbox?.Confirm(delivery, now);
+                moved.Link?.Confirm(delivery, now);
                 return;
             }
         }
@@ -168,8 +170,8 @@ internal sealed class PeerSessions
     private void End(SessionRecord session)
     {
         Enter(session, SessionState.Ended);
-        session.Inbox?.Close();
-        session.Inbox = null;
+        session.Link?.Close();
+        session.Link = null;
         session.Proof = null;
     }
 }

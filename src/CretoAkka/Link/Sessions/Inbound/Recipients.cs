@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using CretoAkka.AkkaInternals;
+using CretoAkka.Core.Links.Inbound;
 
 namespace CretoAkka.Sessions.Inbound;
 
@@ -25,14 +26,4 @@ internal sealed class Recipients(ActorSystem system)
         if (LiveActor.HasMailbox(actor) && !_actors.TryGetValue(actor, out _)) // The lookup takes no lock.
             _actors.TryAdd(actor, null);
     }
-}
-
-/// <summary>The messages that a node accepts. A node that stops goes through these values in order.</summary>
-internal enum Intake
-{
-    All,
-    Replies,
-
-    /// <summary>Only the replies that enter no mailbox. A handler may be awaiting such a reply.</summary>
-    RepliesToAsks,
 }

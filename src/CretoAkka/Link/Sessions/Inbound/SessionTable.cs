@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using CretoAkka.Core.Links.Inbound;
+using CretoAkka.Payloads;
 using CretoAkka.References;
 
 namespace CretoAkka.Sessions.Inbound;
@@ -99,8 +101,7 @@ internal sealed class SessionRecord(ulong nonce, long process, PeerSessions owne
     public TimeSpan Since { get; set; }
 
     /// <summary>
-    /// The name under which the sender has added this node, if that is not its own name. Empty with keys, and if the
-    /// sender is too old to say.
+    /// The name under which the sender has added this node, if that is not its own name. Empty with keys.
     /// </summary>
     public string Alias { get; init; } = "";
 
@@ -116,7 +117,10 @@ internal sealed class SessionRecord(ulong nonce, long process, PeerSessions owne
     public SenderSession? Senders { get; set; }
 
     /// <summary>Null before the first frame, and after the end.</summary>
-    public Inbox? Inbox { get; set; }
+    public InboundLink<Payload, ReadMessage>? Link { get; set; }
+
+    /// <summary>The highest marker of an authenticated frame, by which replays are recognized.</summary>
+    public long HighestMarker { get; set; }
 
     /// <summary>Returns whether two sessions come from one circuit. A process may have several to this node.</summary>
     public bool HasCircuitOf(SessionRecord other) =>
