@@ -121,7 +121,7 @@ internal sealed class ClassQueue<TItem>(
     public bool Fits(int bytes) => bytes <= (policy.MaxMessageBytes ?? policy.MaxBytes);
 
     /// <summary>Accepts a new message. If the queue is full, the oldest messages are dropped to make room.</summary>
-    public void Accept(Pending<TItem> message, TimeSpan now, ref List<Ended<TItem>>? ended)
+    public void Accept(Pending<TItem> message, TimeSpan now)
     {
         _ledger = _ledger with { Accepted = _ledger.Accepted + 1 };
         message.DueAt = DueAt(message);
@@ -129,17 +129,17 @@ internal sealed class ClassQueue<TItem>(
         if (message.IsSimple && (_simple.Last is null || _simple.Last.DueAt <= message.DueAt))
         {
             Append(message);
-            Shrink(message, now, ref ended);
+            Shrink(message, now);
             return;
         }
         message.Lane = lanes.Find(message.Label.Lane);
         if (IsSuperseded(message))
         {
-            Finish(message, PendingOutcome.Superseded, ref ended);
+            Finish(message, PendingOutcome.Superseded);
             return;
         }
-        InsertWaiting(message, ref ended);
-        Shrink(message, now, ref ended);
+        InsertWaiting(message);
+        Shrink(message, now);
     }
 
     /// <summary>Releases the held messages that have used up most of their maximum age.</summary>
@@ -187,33 +187,25 @@ internal sealed class ClassQueue<TItem>(
     /// </summary>
     /// <param name="message">The message.</param>
     /// <param name="now">The current monotonic time.</param>
-    /// <param name="ended">Receives the dropped messages.</param>
     /// <param name="retries">The number of retries that this uses up.</param>
-    public void Return(Pending<TItem> message, TimeSpan now, ref List<Ended<TItem>>? ended, int retries = 1)
+    public void Return(Pending<TItem> message, TimeSpan now, int retries = 1)
     {
         RemoveInFlight(message);
         message.State = PendingState.Queued;
         if (IsSuperseded(message))
-            Finish(message, PendingOutcome.Superseded, ref ended);
+            Finish(message, PendingOutcome.Superseded);
         else if (IsExpired(message, now))
-            Finish(message, PendingOutcome.Expired, ref ended);
+            Finish(message, PendingOutcome.Expired);
         else if (message.Retries + retries > policy.MaxRetries)
-            Finish(message, PendingOutcome.Exhausted, ref ended);
+            Finish(message, PendingOutcome.Exhausted);
         else
         {
             message.Retries += retries;
-            InsertWaiting(message, ref ended);
+            InsertWaiting(message);
         }
     }
 
     /// <summary>Ends a waiting or in-flight message.</summary>
-    public void End(Pending<TItem> message, PendingOutcome outcome, ref List<Ended<TItem>>? ended)
-    {
-        End(message, outcome);
-        (ended ??= new(1)).Add(new Ended<TItem>(message, outcome));
-    }
-
-    /// <summary>Ends a waiting or in-flight message without adding it to a list of ended messages.</summary>
     public void End(Pending<TItem> message, PendingOutcome outcome)
     {
         if (outcome == PendingOutcome.Delivered)
@@ -225,25 +217,25 @@ internal sealed class ClassQueue<TItem>(
         Finish(message, outcome);
     }
 
-    public void Expire(TimeSpan now, ref List<Ended<TItem>>? ended)
+    public void Expire(TimeSpan now)
     {
         while (FirstDue is { } first && first.DueAt <= now)
         {
             if (DueAt(first) <= first.DueAt)
-                End(first, PendingOutcome.Expired, ref ended);
+                End(first, PendingOutcome.Expired);
             else
                 Postpone(first);
         }
     }
 
     /// <summary>Drops the messages in flight that have expired.</summary>
-    public void ExpireInFlight(TimeSpan now, ref List<Ended<TItem>>? ended)
+    public void ExpireInFlight(TimeSpan now)
     {
         for (var next = _inFlight.First; next is { } message;)
         {
             next = message.Next;
             if (IsExpired(message, now))
-                End(message, PendingOutcome.Expired, ref ended);
+                End(message, PendingOutcome.Expired);
         }
     }
 
@@ -252,20 +244,19 @@ internal sealed class ClassQueue<TItem>(
     /// </summary>
     /// <param name="spared">The new message for which room is being made, or null if no message is being added.</param>
     /// <param name="now">The current monotonic time.</param>
-    /// <param name="ended">Receives the dropped messages.</param>
-    public void Shrink(Pending<TItem>? spared, TimeSpan now, ref List<Ended<TItem>>? ended)
+    public void Shrink(Pending<TItem>? spared, TimeSpan now)
     {
         while (IsOverfull(Bounds) && SpareRecent(FirstToDrop(spared)) is { } oldest)
-            Drop(oldest, now, ref ended);
+            Drop(oldest, now);
     }
 
     /// <summary>Drops the oldest relayed messages beyond a number, if a limit on the count applies to them.</summary>
     public void LimitRelayed(int maxCount, TimeSpan now)
     {
-        List<Ended<TItem>>? ended = null;
+        var before = _relayed.Count;
         while (_relayed.Count > maxCount && _relayed.First!.Value is var oldest && IsCounted(oldest.EnqueuedAt))
-            Drop(oldest, now, ref ended);
-        if (ended is not null)
+            Drop(oldest, now);
+        if (_relayed.Count < before)
             UpdateBusy();
     }
 
@@ -290,8 +281,8 @@ internal sealed class ClassQueue<TItem>(
     /// <summary>
     /// Drops a message to make room. The outcome is Expired instead of Overflowed if the message has already expired.
     /// </summary>
-    public void Drop(Pending<TItem> message, TimeSpan now, ref List<Ended<TItem>>? ended) =>
-        End(message, DueAt(message) <= now ? PendingOutcome.Expired : PendingOutcome.Overflowed, ref ended);
+    public void Drop(Pending<TItem> message, TimeSpan now) =>
+        End(message, DueAt(message) <= now ? PendingOutcome.Expired : PendingOutcome.Overflowed);
 
     /// <summary>
     /// Updates <see cref="IsBusy"/>, which tells senders to slow down. Call this method after each change to the queue.
@@ -400,13 +391,13 @@ internal sealed class ClassQueue<TItem>(
 
     // Inserts a message at its own position. If an older version of its key is waiting, the message supersedes that
     // version and takes its position.
-    private void InsertWaiting(Pending<TItem> message, ref List<Ended<TItem>>? ended)
+    private void InsertWaiting(Pending<TItem> message)
     {
         message.Key = message.Label.Key is { } key ? _keys.Of(key) : null;
         if (message.Key?.Waiting is { } older)
         {
             Supersede(older, message);
-            Finish(older, PendingOutcome.Superseded, ref ended);
+            Finish(older, PendingOutcome.Superseded);
         }
         else
         {
@@ -465,12 +456,6 @@ internal sealed class ClassQueue<TItem>(
         message.Key?.RemoveInFlight(message);
     }
 
-    private void Finish(Pending<TItem> message, PendingOutcome outcome, ref List<Ended<TItem>>? ended)
-    {
-        Finish(message, outcome);
-        (ended ??= new(1)).Add(new Ended<TItem>(message, outcome));
-    }
-
     // The message must already be removed from all lists.
     private void Finish(Pending<TItem> message, PendingOutcome outcome)
     {
@@ -478,7 +463,7 @@ internal sealed class ClassQueue<TItem>(
             _keys.Release(message.Key);
         if (!message.IsSimple)
             (message.Key, message.InOrder, message.InLane) = (null, null, null);
-        message.State = PendingState.Ended;
+        (message.State, message.Outcome) = (PendingState.Ended, outcome);
         _ledger = _ledger.Count(outcome);
         if (outcome == PendingOutcome.Expired && message.Label.IsReserved && message.ExpiresAt != message.DueAt)
             AgedOut++;

@@ -15,7 +15,11 @@ public class OutboundCostTests
 
     private static readonly QueuePolicy Large = new(Many, long.MaxValue, TimeSpan.FromHours(1), 3);
 
-    private readonly OutboundQueue<int> _queue = new(Large);
+    private readonly OutboundQueue<int> _queue;
+    private (int Item, long Instance) _lastEnded;
+
+    public OutboundCostTests() =>
+        _queue = new(Large, (message, _) => _lastEnded = (message.Item, message.Label.Instance));
 
     [Fact]
     public void Messages_in_order_pass_through_a_long_queue()
@@ -59,7 +63,10 @@ public class OutboundCostTests
     {
         Fill(Scattered);
         for (var i = 0; i < Many; i++)
-            Assert.Single(_queue.AdvanceWatermark("slot", i));
+        {
+            _queue.AdvanceWatermark("slot", i);
+            Assert.Equal(Many - i - 1, _queue.Count);
+        }
     }
 
     [Fact]
@@ -75,7 +82,10 @@ public class OutboundCostTests
     {
         Fill(i => Scattered(i) with { ExpiresAt = TimeSpan.FromMilliseconds(1 + (i * 7919L % Many)) });
         for (var i = 0; i < Many; i++)
-            Assert.Equal(i, Assert.Single(_queue.Expire(TimeSpan.FromMilliseconds(1 + i))).Message.Label.Instance);
+        {
+            _queue.Expire(TimeSpan.FromMilliseconds(1 + i));
+            Assert.Equal((Many - i - 1, i), (_queue.Count, _lastEnded.Instance));
+        }
     }
 
     [Fact]
@@ -84,7 +94,7 @@ public class OutboundCostTests
         Fill(InOrder);
         for (var i = 0; i < Many; i++)
         {
-            Assert.Empty(_queue.Requeue(_queue.DequeueNext(1), TimeSpan.Zero));
+            _queue.Requeue(_queue.DequeueNext(1), TimeSpan.Zero);
             Assert.Equal(i, Assert.Single(_queue.DequeueNext(1)).Item);
         }
     }
@@ -140,14 +150,19 @@ public class OutboundCostTests
         _queue.Enqueue(2, 1, default, TimeSpan.Zero);
 
         Assert.Equal(1, _queue.Head!.Item);
-        Assert.Equal(2, Assert.Single(_queue.Expire(Large.MaxAge)).Message.Item);
+        _queue.Expire(Large.MaxAge);
+        Assert.Equal((1, 2), (_queue.Count, _lastEnded.Item));
     }
 
-    private long Ask() => _queue.Count + _queue.Bytes + _queue.Ledger.Pending
-        + _queue.Stats(MessageClass.Normal).Waiting
-        + (_queue.IsBusy ? 1 : 0)
-        + _queue.Expire(TimeSpan.Zero).Count + _queue.AdvanceWatermark("slot", -1).Count
-        + _queue.Head!.Bytes + _queue.RateLimitedHead!.Bytes + _queue.NextExpiry!.Value.Ticks;
+    private long Ask()
+    {
+        _queue.Expire(TimeSpan.Zero);
+        _queue.AdvanceWatermark("slot", -1);
+        return _queue.Count + _queue.Bytes + _queue.Ledger.Pending
+            + _queue.Stats(MessageClass.Normal).Waiting
+            + (_queue.IsBusy ? 1 : 0)
+            + _queue.Head!.Bytes + _queue.RateLimitedHead!.Bytes + _queue.NextExpiry!.Value.Ticks;
+    }
 
     [Fact]
     public void A_key_without_pending_messages_is_released()

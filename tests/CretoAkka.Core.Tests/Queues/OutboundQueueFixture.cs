@@ -10,7 +10,12 @@ public abstract class OutboundQueueFixture
 
     private protected static readonly QueuePolicy Bounds = new(4, 100, MaxAge, 2);
 
-    private protected OutboundQueue<string> Queue { get; } = new(Bounds with { MaxLanes = 2 });
+    private readonly List<(string Item, PendingOutcome)> _ended = [];
+
+    protected OutboundQueueFixture() =>
+        Queue = new(Bounds with { MaxLanes = 2 }, (message, outcome) => _ended.Add((message.Item, outcome)));
+
+    private protected OutboundQueue<string> Queue { get; }
 
     private protected EnqueueResult<string> Add(string item, MessageLabel label = default, int bytes = 1) =>
         Queue.Enqueue(item, bytes, label, Start);
@@ -41,8 +46,13 @@ public abstract class OutboundQueueFixture
     private protected void Deliver(Pending<string> message) =>
         Assert.True(Queue.End(message, PendingOutcome.Delivered));
 
-    private protected static IEnumerable<(string, PendingOutcome)> Told(IReadOnlyList<Ended<string>> ended) =>
-        ended.Select(e => (e.Message.Item, e.Outcome));
+    /// <summary>Returns the messages that an operation ends.</summary>
+    protected (string Item, PendingOutcome)[] Ends(Action operation)
+    {
+        _ended.Clear();
+        operation();
+        return [.. _ended];
+    }
 
     private protected static IEnumerable<(string, PendingOutcome)> Superseded(params string[] items) =>
         items.Select(i => (i, PendingOutcome.Superseded));

@@ -18,13 +18,15 @@ public class OutboundQueueModel
     private static readonly Gen<(int Kind, int A, int B, int C)[]> Histories =
         Gen.Select(Gen.Int[0, 99], Gen.Int[0, 63], Gen.Int[0, 63], Gen.Int[0, 63]).Array[Steps];
 
-    private readonly OutboundQueue<int> _queue = new(Policy);
+    private readonly OutboundQueue<int> _queue;
     private readonly ReferenceQueue _model = new(Policy);
     private readonly Dictionary<int, Pending<int>> _real = [];
     private readonly List<(int, PendingOutcome)> _told = [];
     private readonly HashSet<int> _ended = [];
     private TimeSpan _now;
     private int _step;
+
+    public OutboundQueueModel() => _queue = new(Policy, (message, outcome) => _told.Add((message.Item, outcome)));
 
     [Fact]
     [Trait("Rule", "rate-limit")]
@@ -79,7 +81,6 @@ public class OutboundQueueModel
             _real.Add(message.Item, message);
             FastAssert.Equal(label, message.Label);
         }
-        Tell(result.Ended);
     }
 
     private void Dequeue()
@@ -101,7 +102,7 @@ public class OutboundQueueModel
         var chosen = _model.InFlight.Where((_, i) => (bits >> i % 6 & 1) != 0).ToList();
         var other = _model.Pending.FirstOrDefault(m => m.SentAs is null)?.Number ?? _ended.FirstOrDefault();
         var real = chosen.Select(m => m.Number).Append(other).Where(_real.ContainsKey).Select(n => _real[n]);
-        Tell(_queue.Requeue(real.ToList(), _now));
+        _queue.Requeue(real.ToList(), _now);
         _model.Requeue(chosen, _now);
     }
 
@@ -115,7 +116,6 @@ public class OutboundQueueModel
         Assert.False(_queue.End(_real[number], outcome));
         if (_ended.Contains(number))
             return;
-        _told.Add((number, outcome));
         _model.End(_model.Pending.Single(m => m.Number == number), outcome);
     }
 
@@ -123,26 +123,25 @@ public class OutboundQueueModel
     {
         var (lane, instance) = (Lanes[1 + a % 3]!, _step / 10 + b % 6 - 4);
         _model.Advance(lane, instance);
-        Tell(_queue.AdvanceWatermark(lane, instance));
+        _queue.AdvanceWatermark(lane, instance);
     }
 
     private void Expire()
     {
         _model.Expire(_now);
-        Tell(_queue.Expire(_now));
+        _queue.Expire(_now);
     }
 
     private void DropOldest()
     {
         _model.DropOldest(_now);
-        if (_queue.DropOldest(_now) is { } dropped)
-            Tell([dropped]);
+        FastAssert.Equal(_queue.DropOldest(_now), _told.Count == 1);
     }
 
     private void EndAll(int a)
     {
         _model.EndAll((PendingOutcome)(a % 8));
-        Tell(_queue.EndAll((PendingOutcome)(a % 8)));
+        _queue.EndAll((PendingOutcome)(a % 8));
     }
 
     // Messages are dequeued in the reference model's order, and every accepted message gets an outcome.
@@ -153,19 +152,12 @@ public class OutboundQueueModel
             Assert.True(_queue.TryDequeue(out var message));
             FastAssert.Equal(next.Number, message.Item);
             Assert.True(_queue.End(message, PendingOutcome.Delivered));
-            _told.Add((next.Number, PendingOutcome.Delivered));
             _model.End(next, PendingOutcome.Delivered);
             AssertSame();
         }
         EndAll((int)PendingOutcome.ShutDown);
         AssertSame();
         FastAssert.Equal(_real.Count, _ended.Count);
-    }
-
-    private void Tell(IReadOnlyList<Ended<int>> ended)
-    {
-        foreach (var (message, outcome) in ended)
-            _told.Add((message.Item, outcome));
     }
 
     private void AssertSame()

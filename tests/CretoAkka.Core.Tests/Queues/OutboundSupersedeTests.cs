@@ -10,7 +10,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
     {
         AddVersion("old", 1);
         Add("b");
-        Assert.Equal(Superseded("old"), Told(AddVersion("new", 2).Ended));
+        Assert.Equal(Superseded("old"), Ends(() => AddVersion("new", 2)));
         Assert.Equal(["new", "b"], TakeAll());
     }
 
@@ -21,7 +21,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
         Add("b");
         AddVersion("new", 2);
         var lost = Take();
-        Assert.Empty(Queue.Requeue([lost], Start));
+        Assert.Empty(Ends(() => Queue.Requeue([lost], Start)));
         Assert.Equal(["new", "b"], TakeAll());
     }
 
@@ -30,7 +30,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
     {
         AddVersion("first", 2);
 
-        Assert.Equal(Superseded("first"), Told(AddVersion("second", 2).Ended));
+        Assert.Equal(Superseded("first"), Ends(() => AddVersion("second", 2)));
         Assert.Equal(["second"], TakeAll());
     }
 
@@ -46,7 +46,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
         if (hasLaterArrived)
             Deliver(second);
 
-        Assert.Equal(Superseded("first"), Told(Queue.Requeue([first, second], Start)));
+        Assert.Equal(Superseded("first"), Ends(() => Queue.Requeue([first, second], Start)));
         Assert.Equal(hasLaterArrived ? [] : ["second"], TakeAll());
     }
 
@@ -56,7 +56,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
         AddVersion("new", 2);
         var result = AddVersion("late", 1);
         Assert.Equal(0, result.Position);
-        Assert.Equal(Superseded("late"), Told(result.Ended));
+        Assert.Equal((PendingState.Ended, PendingOutcome.Superseded), (result.Message!.State, result.Message.Outcome));
         Assert.Equal(["new"], TakeAll());
     }
 
@@ -65,7 +65,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
     {
         AddVersion("old", 1);
         var old = Take();
-        Assert.Empty(AddVersion("new", 2).Ended);
+        Assert.Empty(Ends(() => AddVersion("new", 2)));
         Assert.Equal(PendingState.InFlight, old.State);
         Deliver(old);
     }
@@ -76,7 +76,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
         AddVersion("old", 1);
         var old = Take();
         AddVersion("new", 2);
-        Assert.Equal(Superseded("old"), Told(Queue.Requeue([old], Start)));
+        Assert.Equal(Superseded("old"), Ends(() => Queue.Requeue([old], Start)));
     }
 
     [Fact]
@@ -86,7 +86,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
         var old = Take();
         AddVersion("new", 2);
         Take();
-        Assert.Equal(Superseded("old"), Told(Queue.Requeue([old], Start)));
+        Assert.Equal(Superseded("old"), Ends(() => Queue.Requeue([old], Start)));
     }
 
     [Fact]
@@ -96,7 +96,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
         var old = Take();
         AddVersion("new", 2);
         Deliver(Take());
-        Assert.Equal(Superseded("old"), Told(Queue.Requeue([old], Start)));
+        Assert.Equal(Superseded("old"), Ends(() => Queue.Requeue([old], Start)));
     }
 
     [Fact]
@@ -106,7 +106,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
         var old = Take();
         AddVersion("new", 2);
         Queue.End(Take(), PendingOutcome.Exhausted);
-        Assert.Empty(Queue.Requeue([old], Start));
+        Assert.Empty(Ends(() => Queue.Requeue([old], Start)));
         Assert.Equal(["old"], TakeAll());
     }
 
@@ -115,7 +115,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
     {
         AddVersion("new", 2);
         Take();
-        Assert.Equal(Superseded("old"), Told(AddVersion("old", 1).Ended));
+        Assert.Equal(Superseded("old"), Ends(() => AddVersion("old", 1)));
     }
 
     [Fact]
@@ -124,7 +124,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
         AddVersion("vote", 2);
         var first = Take();
         Assert.Equal(1, AddVersion("vote again", 2).Position);
-        Assert.Equal(Superseded("vote"), Told(Queue.Requeue([first], Start)));
+        Assert.Equal(Superseded("vote"), Ends(() => Queue.Requeue([first], Start)));
         Assert.Equal(["vote again"], TakeAll());
     }
 
@@ -137,7 +137,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
         var two = Take();
         AddVersion("three", 3);
         var three = Take();
-        Assert.Equal(Superseded("one", "two"), Told(Queue.Requeue([one, two, three], Start)));
+        Assert.Equal(Superseded("one", "two"), Ends(() => Queue.Requeue([one, two, three], Start)));
         Assert.Equal(["three"], TakeAll());
     }
 
@@ -152,7 +152,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
         var three = Take();
         Deliver(three);
         Deliver(one);
-        Assert.Equal(Superseded("two"), Told(Queue.Requeue([two], Start)));
+        Assert.Equal(Superseded("two"), Ends(() => Queue.Requeue([two], Start)));
     }
 
     [Fact]
@@ -160,7 +160,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
     {
         AddVersion("new", 2);
         Deliver(Take());
-        Assert.Empty(AddVersion("started again", 1).Ended);
+        Assert.Empty(Ends(() => AddVersion("started again", 1)));
     }
 
     [Fact]
@@ -178,7 +178,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
         AddInstance("b", 2);
         AddInstance("a", 1);
         AddInstance("other", 1, "view");
-        Assert.Equal(Superseded("a", "b"), Told(Queue.AdvanceWatermark("slot", 2)));
+        Assert.Equal(Superseded("a", "b"), Ends(() => Queue.AdvanceWatermark("slot", 2)));
         Assert.Equal(["c", "other"], TakeAll());
     }
 
@@ -187,7 +187,7 @@ public class OutboundSupersedeTests : OutboundQueueFixture
     {
         foreach (var of in Enum.GetValues<MessageClass>())
             Add(of.ToString(), new MessageLabel { Class = of, Lane = "slot", Instance = 1 });
-        Assert.Equal(3, Queue.AdvanceWatermark("slot", 1).Count);
+        Assert.Equal(3, Ends(() => Queue.AdvanceWatermark("slot", 1)).Length);
     }
 
     [Fact]
@@ -195,10 +195,10 @@ public class OutboundSupersedeTests : OutboundQueueFixture
     {
         AddInstance("sent", 5);
         var sent = Take();
-        Assert.Empty(Queue.AdvanceWatermark("slot", 5));
+        Assert.Empty(Ends(() => Queue.AdvanceWatermark("slot", 5)));
 
-        Assert.Empty(AddInstance("later", 5).Ended);
-        Assert.Equal(Superseded("sent"), Told(Queue.Requeue([sent, Take()], Start)));
+        Assert.Empty(Ends(() => AddInstance("later", 5)));
+        Assert.Equal(Superseded("sent"), Ends(() => Queue.Requeue([sent, Take()], Start)));
         Assert.Equal(["later"], TakeAll());
     }
 
@@ -208,8 +208,8 @@ public class OutboundSupersedeTests : OutboundQueueFixture
         AddInstance("a", 1, "slot");
         AddInstance("b", 1, "view");
         AddInstance("c", 1, "third");
-        Assert.Empty(Queue.AdvanceWatermark("third", 9));
+        Assert.Empty(Ends(() => Queue.AdvanceWatermark("third", 9)));
         Assert.Equal(2, Queue.RefusedLanes);
-        Assert.Equal(["b"], Queue.AdvanceWatermark("view", 1).Select(e => e.Message.Item));
+        Assert.Equal(["b"], Ends(() => Queue.AdvanceWatermark("view", 1)).Select(e => e.Item));
     }
 }

@@ -180,9 +180,9 @@ internal sealed class FrameBuilder<TItem>
             if (stream.Partial is not { } message)
                 continue;
             if (Queue.IsExpired(message, now))
-                Outbox.End(message, PendingOutcome.Expired);
+                Outbox.Queue.End(message, PendingOutcome.Expired);
             else if (OutboundQueue<TItem>.IsBelowWatermark(message))
-                Outbox.End(message, PendingOutcome.Superseded);
+                Outbox.Queue.End(message, PendingOutcome.Superseded);
             if (message.State == PendingState.Ended)
                 stream.AbandonPartial();
         }
@@ -507,7 +507,7 @@ internal sealed class FrameBuilder<TItem>
         {
             var next = stream.Next;
             if (next.IsWanted && Outbox.WhyGiveUp(next.Message, null, now) is { } outcome)
-                Outbox.End(next.Message, outcome);
+                Outbox.Queue.End(next.Message, outcome);
             if (next.IsWanted)
                 return next.Bytes <= room && (mayBeChunk || !next.IsChunk) && stream.HasRoom(next.Bytes, Policy);
         }
@@ -528,7 +528,7 @@ internal sealed class FrameBuilder<TItem>
         {
             if (IsClosed ? !Outbox.Pace.TryConsume(now) : _isBuildingFreely && !Outbox.Pace.TryConsumeAtRate(now))
                 return false;
-            Outbox.Dequeue(message);
+            Outbox.Queue.Dequeue(message);
             if (message is { Class: MessageClass.Bulk, Reply: ReplyKind.None })
                 Outbox.Circuit.NeedsProbeMessage = false;
         }
@@ -656,7 +656,7 @@ internal sealed class FrameBuilder<TItem>
         }
         _delivered++;
         if (segment.IsLast)
-            Outbox.End(segment.Message, PendingOutcome.Delivered);
+            Outbox.Queue.End(segment.Message, PendingOutcome.Delivered);
     }
 
     private void RewindLost(long arrivedMarker, TimeSpan now)
@@ -678,7 +678,7 @@ internal sealed class FrameBuilder<TItem>
             Outbox.CountBulk(arrived: false, now);
         var retries = Outbox.Circuit.IsDetoured ? (int?)null : stream.Next.Retries++;
         if (Outbox.WhyGiveUp(stream.Next.Message, retries, now) is { } outcome)
-            Outbox.End(stream.Next.Message, outcome);
+            Outbox.Queue.End(stream.Next.Message, outcome);
     }
 
     // Extends the deadlines of the waiting markers after a sign of life from the peer, because the markers may merely

@@ -5,7 +5,7 @@ namespace CretoAkka.Core.Links.Outbound;
 
 /// <summary>
 /// The transport of an <see cref="OutboundLink{TItem, TPermit}"/>. It sends pings and frames to the peer, and is
-/// notified of each message's outcome.
+/// told why the peer refuses or defers a message.
 /// </summary>
 /// <typeparam name="TItem">The type of the messages.</typeparam>
 internal interface ILinkTransport<TItem>
@@ -40,22 +40,6 @@ internal interface ILinkTransport<TItem>
     /// Called when a session has ended. The transport can discard that session's state, such as its keys.
     /// </summary>
     void Left();
-
-    /// <summary>Called when a message is dequeued for sending while the circuit is closed.</summary>
-    /// <param name="message">The message.</param>
-    void Taken(Pending<TItem> message);
-
-    /// <summary>Called when a message has reached its final outcome.</summary>
-    /// <param name="message">The message.</param>
-    /// <param name="outcome">The message's outcome.</param>
-    void Ended(Pending<TItem> message, PendingOutcome outcome);
-
-    /// <summary>
-    /// Called with the messages that were dropped from the queue, for example because they expired. The list may be
-    /// empty.
-    /// </summary>
-    /// <param name="messages">The dropped messages, each with its outcome.</param>
-    void Ended(IReadOnlyList<Ended<TItem>> messages);
 
     /// <summary>
     /// Called with the reason why the peer cannot deliver a message. The message then ends as

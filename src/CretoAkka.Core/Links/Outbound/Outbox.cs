@@ -3,9 +3,7 @@ using CretoAkka.Core.Sessions;
 
 namespace CretoAkka.Core.Links.Outbound;
 
-/// <summary>
-/// Dequeues and completes the messages of a link, and notifies the transport of each step. Not thread-safe.
-/// </summary>
+/// <summary>Decides what becomes of the messages of a link that do not arrive. Not thread-safe.</summary>
 internal sealed class Outbox<TItem>(
     LinkCircuit circuit,
     OutboundQueue<TItem> queue,
@@ -24,14 +22,6 @@ internal sealed class Outbox<TItem>(
     public DrainPace Pace => pace;
 
     public ILinkTransport<TItem> Transport => transport;
-
-    /// <summary>Moves a waiting message from the queue to the messages in flight.</summary>
-    public void Dequeue(Pending<TItem> message)
-    {
-        queue.Dequeue(message);
-        if (circuit.IsClosed)
-            transport.Taken(message);
-    }
 
     /// <summary>
     /// Returns the outcome with which to drop a message in flight, or null if the message is still worth sending.
@@ -54,16 +44,7 @@ internal sealed class Outbox<TItem>(
     public void Fail(Pending<TItem> message, DeliveryStatus status)
     {
         transport.Undelivered(message, status);
-        End(message, PendingOutcome.Exhausted);
-    }
-
-    /// <summary>
-    /// Completes a message with the given outcome. Does nothing if the message already has an outcome.
-    /// </summary>
-    public void End(Pending<TItem> message, PendingOutcome outcome)
-    {
-        if (queue.End(message, outcome))
-            transport.Ended(message, outcome);
+        queue.End(message, PendingOutcome.Exhausted);
     }
 
     /// <summary>Returns the messages in flight to their positions in the queue, because their session ends.</summary>
@@ -71,7 +52,7 @@ internal sealed class Outbox<TItem>(
     {
         var inFlight = messages.Where(static message => message.State == PendingState.InFlight).ToList();
         _formerReceivers.Add(inFlight);
-        transport.Ended(queue.Requeue(inFlight, now));
+        queue.Requeue(inFlight, now);
     }
 
     /// <inheritdoc cref="FormerReceivers{TItem}.OnReplaced"/>
@@ -88,7 +69,7 @@ internal sealed class Outbox<TItem>(
     public void Withdraw(IReadOnlyList<Pending<TItem>> messages, TimeSpan now)
     {
         for (var i = 0; i < messages.Count; i++)
-            transport.Ended(queue.Withdraw(messages[i], now));
+            queue.Withdraw(messages[i], now);
     }
 
     /// <summary>
@@ -106,7 +87,7 @@ internal sealed class Outbox<TItem>(
     public void Expire(TimeSpan now)
     {
         if (queue.NextExpiry <= now)
-            transport.Ended(queue.Expire(now));
+            queue.Expire(now);
         if (now < _inFlightCheckedAt + circuit.Policy.ProbeInterval)
             return;
         _inFlightCheckedAt = now;
@@ -115,6 +96,6 @@ internal sealed class Outbox<TItem>(
         // circuit is closed they get more time, because their acknowledgement is probably on its way.
         var more = circuit.Policy.Session.DeliveryTimeout ?? circuit.OpenTimeout;
         if (Times.Since(_keptAt, now) >= more)
-            transport.Ended(queue.ExpireInFlight(circuit.IsClosed ? now - more : now));
+            queue.ExpireInFlight(circuit.IsClosed ? now - more : now);
     }
 }

@@ -29,7 +29,6 @@ internal sealed class HeldMessages
     // The message that Hold is adding. If the queue drops or supersedes this message immediately, the reply of Hold
     // tells the sender, so no separate MessageEnded is sent.
     private HeldMessage? _entering;
-    private PendingOutcome? _enteringEnded;
 
     // The grace period begins with the first held message, and again whenever a stand-in is healthy.
     private GracePeriod _grace;
@@ -94,17 +93,16 @@ internal sealed class HeldMessages
         var label = traits.ToLabel(now, $"{message.Peer.Value}\n{message.Route?.ToPath}");
         held = held with { Message = WithBytes(held, written, isPlain) };
         _entering = held;
-        _enteringEnded = null;
         var result = queue.Enqueue(held, written.Bytes, label, now);
         PublishStats(now);
         _entering = null;
-        if (result.Message is null)
-            return null;
-        return _enteringEnded switch
+        return result.Message switch
         {
-            null => new Queued(message.Peer, result.Position, traits.MaxWait(_node.Settings.Fallback.MaxQueueTime)),
-            PendingOutcome.Superseded => new Superseded(message.Peer),
-            { } outcome => new Rejected(message.Peer, DropReporter.WhyNotForwarded(outcome), null),
+            null => null,
+            { State: not PendingState.Ended } =>
+                new Queued(message.Peer, result.Position, traits.MaxWait(_node.Settings.Fallback.MaxQueueTime)),
+            { Outcome: PendingOutcome.Superseded } => new Superseded(message.Peer),
+            { Outcome: var outcome } => new Rejected(message.Peer, DropReporter.WhyNotForwarded(outcome), null),
         };
     }
 
@@ -163,7 +161,7 @@ internal sealed class HeldMessages
     public void End(TimeSpan now)
     {
         var ended = _forAnswers.EndAll(PendingOutcome.ShutDown).Concat(_forRelays.EndAll(PendingOutcome.ShutDown));
-        foreach (var ofPeer in ended.GroupBy(message => message.Message.Item.Message.Peer))
+        foreach (var ofPeer in ended.GroupBy(held => held.Message.Peer))
             _node.MessageLog.AtStop.Add(ofPeer.Key, ofPeer.Count());
         PublishStats(now);
     }
@@ -216,9 +214,7 @@ internal sealed class HeldMessages
         if (ended.IsLostBy(outcome))
             held.Gate.Peer.Counters.IncrementLost();
         AskFailures.OnGivenUp(message.Route, DropReporter.WhyNotForwarded(outcome));
-        if (ReferenceEquals(held, _entering))
-            _enteringEnded = outcome;
-        else if (message.Receipt && held.Sender.AcceptsSeveralReplies())
+        if (message.Receipt && !ReferenceEquals(held, _entering) && held.Sender.AcceptsSeveralReplies())
             held.Sender.Tell(new MessageEnded(message.Peer, message.Payload, outcome), held.Reference);
         if (outcome is PendingOutcome.Overflowed or PendingOutcome.Expired or PendingOutcome.Exhausted)
             _node.MessageLog.GaveUp(
@@ -231,7 +227,7 @@ internal sealed class HeldMessages
     private void PublishStats(TimeSpan now)
     {
         Count();
-        while (_account.IsExceeded && (_forAnswers.DropOldest(now) ?? _forRelays.DropOldest(now)) is not null)
+        while (_account.IsExceeded && (_forAnswers.DropOldest(now) || _forRelays.DropOldest(now)))
             Count();
         var ledger = _forAnswers.Ledger + _forRelays.Ledger;
         _standIns.AgedOut = _forAnswers.AgedOut; // First, so that a sender which sees the room also sees its cause.

@@ -61,7 +61,7 @@ internal sealed class QueueLimits(
         queue.LimitRelayed(RedirectedShare.MessagesOf(Settings), now);
         Count();
         _isDroppingForTotal = true;
-        while (account.IsExceeded && queue.DropOldest(now) is not null)
+        while (account.IsExceeded && queue.DropOldest(now))
         {
             Count();
             if (Grace is null && !isStoppedActor)

@@ -31,7 +31,7 @@ internal sealed class Link : ILinkTransport<Parcel>
         (_host, _peer, _name, _settings, _policy) = (host, peer, name, settings, settings.Agreed);
         Gate = gate;
         Books = new(name, settings.Queue);
-        _queue = new(settings.Queue);
+        _queue = new(settings.Queue, Books.Ended);
         _pace = new(settings.DrainRate);
         _link = new(gate.Permits, this, _queue, _pace, new(_policy, settings.Queue, settings.ProbeInterval));
     }
@@ -52,17 +52,17 @@ internal sealed class Link : ILinkTransport<Parcel>
         var parcel = new Parcel(message, ++_number);
         var result = _queue.Enqueue(parcel, parcel.Bytes, label, now);
         if (result.Message is not null)
-            Books.Accepted(parcel, result);
+            Books.Accepted(result.Message);
         return result.Message is not null;
     }
 
     /// <summary>Drops a lane's messages up to the given instance, which the protocol no longer needs.</summary>
-    public void AdvanceWatermark(string lane, long instance) => Books.Ended(_queue.AdvanceWatermark(lane, instance));
+    public void AdvanceWatermark(string lane, long instance) => _queue.AdvanceWatermark(lane, instance);
 
     /// <summary>Ends every pending message, and checks that none is missing.</summary>
     public void End(PendingOutcome outcome)
     {
-        Books.Ended(_queue.EndAll(outcome));
+        _queue.EndAll(outcome);
         Books.CheckAllEnded();
     }
 
@@ -165,8 +165,6 @@ internal sealed class Link : ILinkTransport<Parcel>
         return recovered;
     }
 
-    // The link's transport, and its callbacks for message outcomes.
-
     bool ILinkTransport<Parcel>.IsUp => true;
 
     TimeSpan ILinkTransport<Parcel>.Turn => _host.TurnAt(_peer);
@@ -180,18 +178,14 @@ internal sealed class Link : ILinkTransport<Parcel>
     {
         if (frame.Marker != 0)
             Gate.Permits.OnMarkerSent(mayBeDelayed: frame.Position!.Ack == AckRequest.Delayed);
+        foreach (var (_, parcel) in frame.Messages)
+            Books.Sent(parcel, frame.Position.Class, isInTurn: Gate.Circuit.State == CircuitState.Closed);
         _host.Transmit(_peer, new LinkMessage.Frame(frame));
     }
 
     void ILinkTransport<Parcel>.Left()
     {
     }
-
-    void ILinkTransport<Parcel>.Taken(Pending<Parcel> message) => Books.Taken(message);
-
-    void ILinkTransport<Parcel>.Ended(Pending<Parcel> message, PendingOutcome outcome) => Books.Ended(message, outcome);
-
-    void ILinkTransport<Parcel>.Ended(IReadOnlyList<Ended<Parcel>> messages) => Books.Ended(messages);
 
     // A simulated peer always has a target, and can read every message.
     void ILinkTransport<Parcel>.Undelivered(Pending<Parcel> message, DeliveryStatus status)
@@ -259,9 +253,9 @@ internal sealed class Parcel(SignedMessage message, long number)
     public long Number => number;
 
     /// <summary>
-    /// Whether the message replaced an older version in the queue, and so may overtake messages queued earlier.
+    /// Whether the message may leave out of turn: it has replaced an older version in the queue, or was sent before.
     /// </summary>
-    public bool HasSuperseded { get; set; }
+    public bool MayOvertake { get; set; }
 
     /// <summary>The number of times that the target received the message.</summary>
     public int Deliveries { get; set; }

@@ -11,7 +11,7 @@ namespace CretoAkka.Simulation.Links;
 internal sealed class MessageBooks(string link, QueuePolicy policy)
 {
     private readonly long[] _ended = new long[Enum.GetValues<PendingOutcome>().Length];
-    private readonly long[] _lastTaken = new long[3];
+    private readonly long[] _lastSent = new long[3];
     private long _accepted;
     private long _allEnded;
     private (int Waiting, long Accepted, long Ended) _checked = (-1, 0, 0);
@@ -22,24 +22,11 @@ internal sealed class MessageBooks(string link, QueuePolicy policy)
     /// <summary>How many messages ended with an outcome.</summary>
     public long this[PendingOutcome outcome] => _ended[(int)outcome];
 
-    /// <summary>
-    /// Records an accepted message and any outcomes that enqueuing caused, for older messages or the message itself.
-    /// </summary>
-    public void Accepted(Parcel parcel, in EnqueueResult<Parcel> result)
+    /// <summary>Records an accepted message.</summary>
+    public void Accepted(Pending<Parcel> message)
     {
         _accepted++;
-        foreach (var ended in result.Ended)
-        {
-            var isOlder = ended.Outcome == PendingOutcome.Superseded && ended.Message != result.Message;
-            parcel.HasSuperseded |= isOlder;
-            Ended(ended.Message, ended.Outcome);
-        }
-    }
-
-    public void Ended(IReadOnlyList<Ended<Parcel>> ended)
-    {
-        foreach (var (message, outcome) in ended)
-            Ended(message, outcome);
+        message.Item.MayOvertake = message.Position != message.Sequence;
     }
 
     /// <summary>Records and checks the outcome of a message.</summary>
@@ -57,15 +44,15 @@ internal sealed class MessageBooks(string link, QueuePolicy policy)
     }
 
     /// <summary>Checks that the messages of each class are first sent in the order in which they were queued.</summary>
-    public void Taken(Pending<Parcel> message)
+    public void Sent(Parcel parcel, MessageClass of, bool isInTurn)
     {
-        if (message.Retries > 0 || message.Item.HasSuperseded)
-            return;
-        ref var last = ref _lastTaken[(int)message.Label.Class - (int)MessageClass.Critical];
-        var before = last;
-        ViolationException.Unless(
-            message.Sequence > before, "queues", $"{Name(message.Item)} overtakes one that came before it");
-        last = message.Sequence;
+        if (isInTurn && !parcel.MayOvertake)
+        {
+            ViolationException.Unless(
+                parcel.Number > _lastSent[of.Index], "queues", $"{Name(parcel)} overtakes one that came before it");
+            _lastSent[of.Index] = parcel.Number;
+        }
+        parcel.MayOvertake = true;
     }
 
     /// <summary>Checks that the queue's counters match these counts, and that the queue is within its limits.</summary>
