@@ -22,7 +22,7 @@ internal sealed class EarlyPeers(PeerCircuits circuits, AbsentMembers absent, IW
     public void Add(Peer peer, string address)
     {
         var mayMove = Contains(peer) && !circuits.Parts.Members.IsDeclaredMember(peer.Id);
-        if ((!peer.TakesMessages || mayMove) && circuits.Parts.Peers.Addresses.TryMove(peer, address))
+        if ((!peer.TakesMessages || mayMove) && circuits.Parts.Addresses.TryMove(peer, address))
             Watch(peer.Id, address);
     }
 

@@ -30,7 +30,7 @@ public sealed partial class PeerCircuits
     /// The address is not an absolute actor path, or the peer was added as an actor of this node.
     /// </exception>
     /// <exception cref="PeerLimitException">The limit on peers is reached.</exception>
-    public void AddPeer(PeerId peer, string address) => _peers.Addresses.Add(peer, address);
+    public void AddPeer(PeerId peer, string address) => Parts.Addresses.Add(peer, address);
 
     /// <summary>Changes the address of a known peer.</summary>
     /// <remarks>
@@ -43,7 +43,7 @@ public sealed partial class PeerCircuits
     /// <exception cref="ArgumentException">
     /// The address is not an absolute actor path, or the peer is unknown.
     /// </exception>
-    public void UpdatePeer(PeerId peer, string address) => _peers.Addresses.Update(peer, address);
+    public void UpdatePeer(PeerId peer, string address) => Parts.Addresses.Update(peer, address);
 
     /// <summary>
     /// Adds a peer whose messages go directly to an actor, without a session. For a known peer, replaces the actor.
@@ -75,7 +75,7 @@ public sealed partial class PeerCircuits
     /// </para>
     /// </remarks>
     public void AddPeer(PeerId peer, IActorRef target, bool onlyReportsCount) =>
-        _peers.Addresses.Add(peer, target, onlyReportsCount);
+        Parts.Addresses.Add(peer, target, onlyReportsCount);
 
     /// <summary>
     /// Removes a peer with its circuit, latencies and metrics. Its waiting messages are dropped with the outcome

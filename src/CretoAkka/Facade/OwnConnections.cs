@@ -7,14 +7,15 @@ using CretoAkka.Transports;
 namespace CretoAkka.Facade;
 
 /// <summary>Connects peers through the application's own connections. Thread-safe.</summary>
-internal sealed class OwnConnections(ExtendedActorSystem system, PeerTable peers, NodeContext node)
+internal sealed class OwnConnections(
+    ExtendedActorSystem system, PeerTable peers, PeerAddresses addresses, NodeContext node)
 {
     /// <summary>Gives a peer a connection, or with null lets it wait for its first one.</summary>
     public void Use(PeerId peer, string target, IPeerConnection? connection)
     {
         ArgumentException.ThrowIfNullOrEmpty(target);
         var gate = peers.Hold(peer);
-        peers.Addresses.Connect(gate, before => before switch
+        addresses.Connect(gate, before => before switch
         {
             null when !gate.Peer.Settings.Session => throw new ArgumentException(
                 $"Peer '{peer}' has no session, but a connection needs one: set session = on for it.", nameof(peer)),

@@ -8,27 +8,29 @@ using static CretoAkka.Circuits.CircuitProtocol;
 namespace CretoAkka.Peers;
 
 /// <summary>Starts, replaces and stops the actor of each circuit. Thread-safe.</summary>
-/// <param name="peers">The peers of this node.</param>
-/// <param name="changing">The lock of that table.</param>
-internal sealed class CircuitActors(PeerTable peers, Lock changing)
+/// <param name="gates">The gates of the peers. Each enumeration sees the peers of that moment.</param>
+internal sealed class CircuitActors(IEnumerable<CircuitGate> gates)
 {
+    private readonly Lock _lock = new();
     private readonly Dictionary<IActorRef, (CircuitGate Gate, Handover Handover)> _byActor = [];
     private long _started;
 
     /// <summary>What all circuits share. It must be set before the first peer is added.</summary>
     public CircuitContext Context { get; set; } = null!;
 
-    /// <summary>Starts the actor of a new peer. The caller holds the lock.</summary>
+    /// <summary>Starts the actor of a new peer.</summary>
     public void OnAdded(CircuitGate gate)
     {
-        Start(gate, new());
+        lock (_lock)
+            Start(gate, new());
         Context.Latency.Tell(new LatencyActor.Track(gate));
     }
 
-    /// <summary>Lets the actor of a removed peer end its messages and stop. The caller holds the lock.</summary>
+    /// <summary>Lets the actor of a removed peer end its messages and stop.</summary>
     public void OnRemoved(Peer peer)
     {
-        _byActor.Remove(peer.Actor);
+        lock (_lock)
+            _byActor.Remove(peer.Actor);
         Context.Latency.Tell(new LatencyActor.Forget(peer.Id));
         Context.Node.MessageLog.Forget(peer.Id);
         peer.Actor.Tell(new CircuitActor.Leave());
@@ -37,14 +39,14 @@ internal sealed class CircuitActors(PeerTable peers, Lock changing)
     /// <summary>Returns the gate of an actor, or null if the peer was removed or the actor was replaced.</summary>
     public CircuitGate? FindBy(IActorRef actor)
     {
-        lock (changing)
+        lock (_lock)
             return _byActor.GetValueOrDefault(actor).Gate;
     }
 
     /// <summary>Starts a new actor for a circuit whose actor has stopped. It takes over the old one's state.</summary>
     public void Replace(CircuitGate gate)
     {
-        lock (changing)
+        lock (_lock)
         {
             if (_byActor.Remove(gate.Peer.Actor, out var stopped))
                 Start(gate, stopped.Handover);
@@ -57,19 +59,19 @@ internal sealed class CircuitActors(PeerTable peers, Lock changing)
     /// </summary>
     public void EndMessages()
     {
-        Handover[] handovers;
-        lock (changing)
-            handovers = [.. peers.Gates.Select(gate => _byActor[gate.Peer.Actor].Handover)];
+        Handover?[] handovers;
+        lock (_lock)
+            handovers = [.. gates.Select(gate => _byActor.GetValueOrDefault(gate.Peer.Actor).Handover)];
         foreach (var handover in handovers)
-            handover.Channel?.Queue.EndAll(PendingOutcome.ShutDown);
+            handover?.Channel?.Queue.EndAll(PendingOutcome.ShutDown);
     }
 
     /// <summary>Passes a watermark to every circuit.</summary>
     public void AdvanceWatermark(AdvanceWatermark mark)
     {
-        lock (changing)
+        lock (_lock)
         {
-            foreach (var gate in peers.Gates)
+            foreach (var gate in gates)
                 gate.Peer.Actor.Tell(mark);
             Context.Router.Tell(mark);
         }

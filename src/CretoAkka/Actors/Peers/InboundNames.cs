@@ -86,7 +86,7 @@ internal sealed class InboundNames(PeerTable peers, NodeContext node)
 
     private PeerId? AddedAt(Address address, string name)
     {
-        var added = peers.Addresses.Book.At(address);
+        var added = peers.Book.At(address);
         if (added.Contains(name))
             return name;
         return added is [var first, ..] && peers.Find(first) is { } gate

@@ -7,17 +7,8 @@ using CretoAkka.Wire;
 namespace CretoAkka.Peers;
 
 /// <summary>Sets where the messages of each peer go: to an address, an actor or a connection. Thread-safe.</summary>
-/// <param name="peers">The peers of this node.</param>
-/// <param name="changing">The lock of that table.</param>
-/// <param name="log">Logs the addresses that cannot work.</param>
-internal sealed class PeerAddresses(PeerTable peers, Lock changing, PeerLog log)
+internal sealed class PeerAddresses(PeerTable peers)
 {
-    /// <summary>The peers at each address.</summary>
-    public AddressBook Book { get; } = new();
-
-    /// <summary>The clients that the application has added under another name.</summary>
-    public Successions Successions { get; } = new(peers.Gates.Select(gate => gate.Peer));
-
     /// <inheritdoc cref="PeerCircuits.AddPeer(PeerId, string)"/>
     public void Add(PeerId peer, string address) =>
         SetAddress(peer, address).ChangeRole(role => role with { AddedAddress = address });
@@ -49,33 +40,16 @@ internal sealed class PeerAddresses(PeerTable peers, Lock changing, PeerLog log)
         known.ChangeRole(role => role.AddedAddress is null ? role : role with { AddedAddress = address });
     }
 
-    /// <summary>Changes the address to which the messages of a peer are sent.</summary>
-    public void Move(CircuitGate gate, string address)
-    {
-        lock (changing)
-        {
-            if (gate.Peer.Address == address)
-                return;
-            if (gate.Peer.Address is { } before
-                && RemoteTransport.Parse(before).Address != RemoteTransport.Parse(address).Address)
-                Successions.OnMoved(gate.Peer);
-            gate.Peer.Address = address;
-            Put(gate.Peer, address);
-            peers.Actors.Context.Sensor.Tell(new RemoteSensor.Moved(gate.Peer.Id));
-            gate.Peer.Actor.Tell(new ChannelProtocol.AddressChanged(address, gate.Peer.HasSession));
-        }
-    }
-
-    /// <summary>Like <see cref="Move"/>, but returns false if the peer was removed or has its own transport.</summary>
+    /// <summary>Moves a peer to an address. Returns false if the peer was removed or has its own transport.</summary>
     /// <exception cref="ArgumentException">The address is not an absolute actor path.</exception>
     public bool TryMove(Peer peer, string address)
     {
         RemoteTransport.Parse(address);
-        lock (changing)
+        using (peers.HoldStill())
         {
             if (peers.Find(peer.Id) is not { } gate || gate.Peer != peer || peer.OwnTransport is not null)
                 return false;
-            Move(gate, address);
+            peers.Move(gate, address);
             return true;
         }
     }
@@ -88,7 +62,7 @@ internal sealed class PeerAddresses(PeerTable peers, Lock changing, PeerLog log)
     /// <exception cref="ArgumentException">The peer has an address, or another kind of transport.</exception>
     public void Connect(CircuitGate gate, Func<IPeerTransport?, IPeerTransport> change)
     {
-        lock (changing)
+        using (peers.HoldStill())
         {
             if (gate.Peer.Address is { } address)
                 throw new ArgumentException(
@@ -97,30 +71,6 @@ internal sealed class PeerAddresses(PeerTable peers, Lock changing, PeerLog log)
             gate.Peer.OwnTransport = change(gate.Peer.OwnTransport);
             gate.Peer.Actor.Tell(new ChannelProtocol.ConnectionChanged());
         }
-    }
-
-    /// <summary>See <see cref="Successions.TryTakeOver"/>. A peer that was removed takes over nothing.</summary>
-    public bool TryTakeOver(Peer peer, long incarnation)
-    {
-        lock (changing)
-            return peer.Address is null || peers.Find(peer.Id)?.Peer != peer
-                || Successions.TryTakeOver(peer, incarnation);
-    }
-
-    /// <summary>Records the address of a peer that was added or has moved. The caller holds the lock.</summary>
-    public void Put(Peer peer, string address)
-    {
-        Book.Put(peer.Id, address);
-        Successions.OnAddress(peer);
-        log.OnAddress(peer, address, peers.SiblingsOf(peer));
-    }
-
-    /// <summary>Forgets the address of a removed peer. The caller holds the lock.</summary>
-    public void Remove(Peer peer)
-    {
-        Successions.OnRemoved(peer);
-        Book.Remove(peer.Id);
-        peers.Actors.Context.Sensor.Tell(new RemoteSensor.Moved(peer.Id));
     }
 
     private Peer SetAddress(PeerId peer, string address)
@@ -134,7 +84,7 @@ internal sealed class PeerAddresses(PeerTable peers, Lock changing, PeerLog log)
                     ? $"Peer '{peer}' is an actor of this node: remove it first."
                     : $"Peer '{peer}' has connections of the application: remove it first.",
                 nameof(peer));
-        Move(gate, address);
+        peers.Move(gate, address);
         return gate.Peer;
     }
 }

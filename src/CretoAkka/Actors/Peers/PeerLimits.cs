@@ -1,4 +1,5 @@
 using CretoAkka.Core.Peers;
+using CretoAkka.Core.Quorums;
 using CretoAkka.Gates;
 
 namespace CretoAkka.Peers;
@@ -6,10 +7,11 @@ namespace CretoAkka.Peers;
 /// <summary>
 /// Decides whether <c>max-peers</c> and <c>max-unknown-peers</c> leave room for a peer. Used under the table's lock.
 /// </summary>
-internal sealed class PeerLimits(PeerTable peers, SharedBudget budget, NodeClock clock, IRunningCalls calls)
+internal sealed class PeerLimits(
+    Func<ConfiguredPeers> configured, Func<int> count, PeerRecords records, SharedBudget budget, NodeClock clock,
+    FirstUsePeers firstUse)
 {
-    /// <summary>The peers that may give way to new ones.</summary>
-    public FirstUsePeers FirstUse { get; } = new(peers.Settings, peers.IsMember, calls);
+    private Membership? Membership => budget.Now.Membership;
 
     /// <summary>Returns whether a peer needs no place in <c>max-unknown-peers</c>, or finds a free one.</summary>
     public bool HasFreePlace(bool isUnknown) => Room(isUnknown).ForUnknown == Vacancy.Free;
@@ -19,35 +21,37 @@ internal sealed class PeerLimits(PeerTable peers, SharedBudget budget, NodeClock
     /// unknown name, because a call is no permission to send messages.
     /// </summary>
     public bool HasRoomForInbound(CircuitGate gate, out CircuitGate? evicted) =>
-        FirstUse.TryVacate(Room(gate.IsService).ForUnknown, mayBeIdle: false, clock.Now, out evicted);
+        firstUse.TryVacate(Room(gate.IsService).ForUnknown, mayBeIdle: false, clock.Now, out evicted);
 
     /// <summary>Returns whether there is room for a new peer, and which peer must leave for it.</summary>
     public bool HasRoom(PeerId peer, PeerRole role, out CircuitGate? evicted)
     {
-        var isMember = peers.IsMember(peer);
+        var isMember = IsMember(peer);
         var vacancy = Room(role.IsUnknown(isMember)).ForNew(role.IsListed);
         // A client may replace only a peer that is gone, so that made-up names cannot displace working peers.
-        return FirstUse.TryVacate(vacancy, mayBeIdle: !role.IsClient(isMember), clock.Now, out evicted);
+        return firstUse.TryVacate(vacancy, mayBeIdle: !role.IsClient(isMember), clock.Now, out evicted);
     }
 
     // A call needs no place in max-unknown-peers, unless it is a late call to a member that has left.
     public PeerRole RoleFor(PeerId peer, PeerUse use) => use switch
     {
-        _ when peers.Configured.Contains(peer) => PeerRole.Listed,
+        _ when configured().Contains(peer) => PeerRole.Listed,
         PeerUse.Inbound => PeerRole.Heard,
-        PeerUse.Handle when peers.Membership is not null && !peers.IsMember(peer) && !IsRemovedMember(peer) =>
+        PeerUse.Handle when Membership is not null && !IsMember(peer) && !IsRemovedMember(peer) =>
             PeerRole.Unused,
         PeerUse.Call or PeerUse.Handle when !IsRemovedMember(peer) => PeerRole.Called,
         _ => PeerRole.Named,
     };
 
+    private bool IsMember(PeerId peer) => Membership?.WeightOf(peer.Value) > 0;
+
     private bool IsRemovedMember(PeerId peer) =>
-        budget.Removed.Contains(peer.Value) && peers.Records.Find(peer, clock.Now) is { Role.WasMember: true };
+        budget.Removed.Contains(peer.Value) && records.Find(peer, clock.Now) is { Role.WasMember: true };
 
     // Counting the unknown peers takes a scan, so it is done only for a peer that would be one of them.
     private PeerRoom Room(bool isUnknown) => new(
-        peers.Settings.MaxPeers - peers.Count,
-        isUnknown && peers.Membership is not null
-            ? peers.Settings.Quorum.MaxUnknownPeers - FirstUse.UnknownCount
+        configured().Settings.MaxPeers - count(),
+        isUnknown && Membership is not null
+            ? configured().Settings.Quorum.MaxUnknownPeers - firstUse.UnknownCount
             : null);
 }

@@ -75,7 +75,7 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
     {
         if (address is null)
             return;
-        foreach (var peer in _peers.Addresses.Book.At(address))
+        foreach (var peer in _peers.Book.At(address))
             Context.Parent.Tell(new ChannelProtocol.Hinted(peer, hint));
     }
 
@@ -94,7 +94,7 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
         if (_connections.Contains((address, !isInbound)))
             return;
         Announce(address, isConnected: false);
-        if (_peers.Addresses.Book.At(address) is not [])
+        if (_peers.Book.At(address) is not [])
             return;
         foreach (var gate in _peers.Gates) // It may be the address of a client.
             gate.Peer.OnDisconnected(address);
@@ -102,7 +102,7 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
 
     private void Announce(Address address, bool isConnected)
     {
-        foreach (var peer in _peers.Addresses.Book.At(address))
+        foreach (var peer in _peers.Book.At(address))
             _peers.Find(peer)?.Peer.Actor.Tell(new ChannelProtocol.AssociationChanged(isConnected), ActorRefs.NoSender);
     }
 
@@ -115,7 +115,7 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
         }
         _dialBack.SetUnanswered(address, !_usesPassiveConnections && !_connections.Contains((address, false)));
         Hint(address, PeerHint.MayBeBack);
-        foreach (var peer in _peers.Addresses.Book.At(address))
+        foreach (var peer in _peers.Book.At(address))
         {
             if (_peers.Find(peer) is { Peer.Quarantine: not RemoteQuarantine.None })
                 Timers.StartSingleTimer(peer, new ConnectionAccepted(peer), AcceptedAfter);
@@ -127,7 +127,7 @@ internal sealed class RemoteSensor : ReceiveActor, IWithTimers
     private void Quarantine(Address address, bool byPeer)
     {
         Hint(address, PeerHint.MayBeGone);
-        foreach (var peer in _peers.Addresses.Book.At(address))
+        foreach (var peer in _peers.Book.At(address))
         {
             Timers.Cancel(peer);
             if (_peers.Find(peer) is not { Peer.Quarantine: RemoteQuarantine.None } gate)

@@ -5,15 +5,14 @@ namespace CretoAkka.Peers;
 
 /// <summary>Changes the settings of one peer, of all peers, or of the whole node. Thread-safe.</summary>
 /// <param name="peers">The peers of this node.</param>
-/// <param name="changing">The lock of that table, so that no peer is added halfway through a change.</param>
 /// <param name="warnings">Logs the changes that do not reach every peer.</param>
 /// <param name="log">Logs the addresses that are ignored.</param>
-internal sealed class SettingsUpdates(PeerTable peers, Lock changing, SettingsWarnings warnings, PeerLog log)
+internal sealed class SettingsUpdates(PeerTable peers, SettingsWarnings warnings, PeerLog log)
 {
     /// <inheritdoc cref="PeerCircuits.UpdateSettings(PeerId, PeerSettings)"/>
     public bool UpdateSettings(PeerId peer, PeerSettings settings)
     {
-        lock (changing)
+        using (peers.HoldStill())
         {
             var gate = peers.Known(peer);
             var now = gate.Peer.Settings;
@@ -32,7 +31,7 @@ internal sealed class SettingsUpdates(PeerTable peers, Lock changing, SettingsWa
     /// <inheritdoc cref="PeerCircuits.UpdateSettings(PeerSettings)"/>
     public bool UpdateSettings(PeerSettings settings)
     {
-        lock (changing)
+        using (peers.HoldStill())
         {
             var before = peers.Settings.Default;
             if (settings.Address is not null || settings.Session != before.Session)
@@ -64,7 +63,7 @@ internal sealed class SettingsUpdates(PeerTable peers, Lock changing, SettingsWa
     /// </param>
     public void ReplaceSettings(CretoSettings settings)
     {
-        lock (changing)
+        using (peers.HoldStill())
         {
             var before = peers.Configured;
             peers.UseSettings(settings);
@@ -89,7 +88,7 @@ internal sealed class SettingsUpdates(PeerTable peers, Lock changing, SettingsWa
                 peers.Remove(change.Peer);
                 break;
             case PeerChange.Move move:
-                peers.Addresses.Move(peers.Known(change.Peer), move.Address);
+                peers.Move(peers.Known(change.Peer), move.Address);
                 break;
             case PeerChange.IgnoreAddress:
                 log.OnAddressIgnored(change.Peer);

@@ -5,6 +5,7 @@ using CretoAkka.Gates;
 using CretoAkka.Sessions;
 using CretoAkka.Sessions.Detours;
 using CretoAkka.Sessions.Inbound;
+using CretoAkka.Sessions.Outbound;
 using static CretoAkka.Sessions.ChannelProtocol;
 using static CretoAkka.Sessions.SessionProtocol;
 
@@ -14,9 +15,10 @@ namespace CretoAkka.Channels;
 /// Passes what a peer sends to the session that it is for, and tells the grace period of each sign of life. Used only
 /// by the circuit's actor.
 /// </summary>
-internal sealed class ChannelReceiver(PeerChannel channel, CircuitGate gate, NodeContext node, AnomalyCounts anomalies)
+internal sealed class ChannelReceiver(
+    CircuitGate gate, NodeContext node, SendQueue queue, TargetFinder targets, Func<OutboundSession?> outbound,
+    Func<InboundSession> createInbound)
 {
-    private TargetFinder? _targets;
     private DetourRef? _detour; // The sender of the latest message that came through a carrier.
 
     /// <summary>The session in which the peer sends. Null until its first message.</summary>
@@ -25,25 +27,28 @@ internal sealed class ChannelReceiver(PeerChannel channel, CircuitGate gate, Nod
     // The actor of this node that the peer sends to. A peer whose frames have stopped may have restarted or removed
     // this node, and then no longer knows that actor. One that uses an alias may have several targets on this node.
     public IActorRef? LocalTarget =>
-        gate.Now - gate.Peer.Liveness.HeardAt <= 2 * channel.Policy.KeepAlive && Session is { UsesAlias: false }
-            ? _targets?.Last
+        gate.Now - gate.Peer.Liveness.HeardAt <= 2 * KeepAlive && Session is { UsesAlias: false }
+            ? targets.Last
             : null;
 
-    /// <summary>Handles a message of either session.</summary>
-    public void Receive(ISessionMessage message, IActorRef sender, TimeSpan now)
+    private TimeSpan KeepAlive => node.Settings.Session.KeepAlive;
+
+    /// <summary>Handles a message of either session while the circuit is closed.</summary>
+    /// <returns>Whether the backlog must now leave at the drain rate.</returns>
+    public bool Receive(ISessionMessage message, IActorRef sender, TimeSpan now)
     {
-        if (channel.Owner.State == CircuitState.Closed)
-        {
-            var lastAckAt = gate.Peer.Liveness.LastAckAt;
-            Dispatch(message, sender, now);
-            if (HasSuspectReturned(lastAckAt, now))
-                channel.BeginDrain(now);
-            return;
-        }
-        var (wasSilent, process) = (gate.Peer.IsSilent(channel.Policy.KeepAlive, now), Session?.Process ?? 0);
-        var wasStuck = channel.Session is { IsTargetStuck: true };
+        var lastAckAt = gate.Peer.Liveness.LastAckAt;
+        Dispatch(message, sender, now);
+        return HasSuspectReturned(lastAckAt, now);
+    }
+
+    /// <summary>Handles a message of either session while the circuit is not closed.</summary>
+    public void ReceiveWhileCutOff(ISessionMessage message, IActorRef sender, TimeSpan now)
+    {
+        var (wasSilent, process) = (gate.Peer.IsSilent(KeepAlive, now), Session?.Process ?? 0);
+        var wasStuck = outbound() is { IsTargetStuck: true };
         var activity = Dispatch(message, sender, now);
-        var isStuck = channel.Session is { IsTargetStuck: true };
+        var isStuck = outbound() is { IsTargetStuck: true };
         var hasGoneOn = wasStuck && !isStuck; // This report may come in an acknowledgement that answers nothing.
         if ((activity == PeerActivity.None && !hasGoneOn) || MayBeReplayed(message, sender))
             return;
@@ -54,23 +59,23 @@ internal sealed class ChannelReceiver(PeerChannel channel, CircuitGate gate, Nod
             : gate.Circuit.IsKeptOpenByApplication && gate.Peer.Liveness.LastAckAt >= now ? SignOfLife.WhileCallsFail
             : gate.Circuit.OpenedBy == OutcomeSource.Session ? SignOfLife.AfterFailedSession
             : SignOfLife.None;
-        channel.Queue.Grace?.OnHeard(sign, activity == PeerActivity.NewData, now);
+        queue.Grace?.OnHeard(sign, activity == PeerActivity.NewData, now);
     }
 
-    /// <summary>Handles a message that came through a carrier.</summary>
-    public void Receive(CameByDetour came, TimeSpan now)
+    /// <summary>Counts off a message that came through a carrier, and returns the sender that answers go to.</summary>
+    public IActorRef SenderOf(CameByDetour came)
     {
         gate.Peer.Intake.Remove(came.Carrier, came.Bytes);
         if (_detour?.Carrier != came.Carrier)
             _detour = node.Carriers.Through(came.Carrier, gate.Peer.Id);
-        Receive(came.Message, _detour, now);
+        return _detour;
     }
 
     /// <summary>Sends the acknowledgement that is waiting.</summary>
     public void FlushAck() => Session?.SendAck(gate.Now, mayWait: false);
 
     /// <summary>Forgets the target, which a new session or another node may not know.</summary>
-    public void ForgetTarget() => _targets?.Forget();
+    public void ForgetTarget() => targets.Forget();
 
     /// <summary>Ends the session, because the peer was removed.</summary>
     public void Retire()
@@ -90,15 +95,15 @@ internal sealed class ChannelReceiver(PeerChannel channel, CircuitGate gate, Nod
         switch (message)
         {
             case IDetoured hop:
-                if ((Session ??= CreateInbound()).Open(hop) is { } detoured)
+                if ((Session ??= createInbound()).Open(hop) is { } detoured)
                     node.Carriers.Receive(gate.Peer.Id, detoured);
                 return PeerActivity.None;
             case IInbound inbound:
                 return OnInbound(inbound, sender, now);
             case IAnswer answer:
-                channel.Session?.OnAnswer(answer, sender, now);
-                if (channel.Session is { IsAnsweredByAnother: true })
-                    channel.Queue.Grace?.OnProcessGone();
+                outbound()?.OnAnswer(answer, sender, now);
+                if (outbound() is { IsAnsweredByAnother: true })
+                    queue.Grace?.OnProcessGone();
                 return gate.Peer.Liveness.LastAckAt >= now ? PeerActivity.Alive : PeerActivity.None;
             default:
                 return PeerActivity.None;
@@ -114,18 +119,11 @@ internal sealed class ChannelReceiver(PeerChannel channel, CircuitGate gate, Nod
         if (!MayBeReplayed(inbound, sender))
             gate.Peer.Liveness.OnHeard(now);
         if (inbound.Ack is { } ack && !node.OpenSessions.TryPass(ack, except: gate.Peer))
-            channel.Session?.OnAnswer(ack, sender, now);
+            outbound()?.OnAnswer(ack, sender, now);
         if (inbound is Hello)
             ForgetTarget();
-        var activity = (Session ??= CreateInbound()).Handle(inbound, sender, now);
-        channel.Session?.OnPeerActivity(inbound, sender, activity, now);
+        var activity = (Session ??= createInbound()).Handle(inbound, sender, now);
+        outbound()?.OnPeerActivity(inbound, sender, activity, now);
         return activity;
-    }
-
-    private InboundSession CreateInbound()
-    {
-        _targets = new((ExtendedActorSystem)channel.Owner.Context.System, node.MessageLog.Inbound.Deployed);
-        var dispatcher = new TargetDispatcher(gate, node, _targets, anomalies, () => channel.Watches);
-        return new(gate.Peer, node, channel.Policy, dispatcher, anomalies, () => channel.Session?.Transport);
     }
 }

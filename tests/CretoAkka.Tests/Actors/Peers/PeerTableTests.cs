@@ -1,3 +1,4 @@
+using Akka.Event;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Peers;
 
@@ -89,6 +90,7 @@ public sealed class PeerTableTests : IDisposable
     {
         var settings = _table.Settings;
         var listed = peers.Select(peer => KeyValuePair.Create(new PeerId(peer), settings.Default));
-        _table.Updates.ReplaceSettings(settings with { Peers = settings.Peers.Clear().AddRange(listed) });
+        new SettingsUpdates(_table, new(NoLogger.Instance), new(NoLogger.Instance))
+            .ReplaceSettings(settings with { Peers = settings.Peers.Clear().AddRange(listed) });
     }
 }
