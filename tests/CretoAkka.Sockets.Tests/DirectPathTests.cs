@@ -11,19 +11,19 @@ public sealed class DirectPathTests(Certificates certificates) : TransportTest(c
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Frames_wait_until_their_lane_is_opened_and_then_pass_in_order_beside_those_of_Akka(bool hasTls)
+    public async Task Frames_wait_until_their_stream_is_opened_and_then_pass_in_order_beside_those_of_Akka(bool hasTls)
     {
         var path = await ConnectAsync(hocon: TlsIf(hasTls));
-        var (lane, other) = (path.LaneOf(sender: 1)!.Value, path.LaneOf(sender: 2)!.Value);
-        Assert.Equal((true, lane with { IsNew = false }), (lane.IsNew, path.LaneOf(sender: 1)));
+        var (stream, other) = (path.StreamOf(sender: 1)!.Value, path.StreamOf(sender: 2)!.Value);
+        Assert.Equal((true, stream with { IsNew = false }), (stream.IsNew, path.StreamOf(sender: 1)));
 
-        path.Write(lane, 1, 2);
+        path.Write(stream, 1, 2);
         path.Write(other, 99);
         await path.SettleAsync();
         Assert.Empty(_received);
 
-        Open(path, lane);
-        path.Write(lane, 3);
+        Open(path, stream);
+        path.Write(stream, 3);
         await path.SettleAsync();
         Assert.Equal([1, 2, 3], _received);
     }
@@ -34,12 +34,12 @@ public sealed class DirectPathTests(Certificates certificates) : TransportTest(c
     public async Task A_node_that_takes_no_part_ignores_the_request_and_gives_Akka_every_frame(Driver driver)
     {
         var path = await ConnectAsync(driver, isEnabled: false);
-        var likeLane = ByteString.CopyFrom(new byte[17]);
+        var likeStream = ByteString.CopyFrom(new byte[17]);
 
-        path.Near.Write([likeLane]);
+        path.Near.Write([likeStream]);
 
-        await path.Far.ReceivesAsync([likeLane]);
-        Assert.Null(path.LaneOf(sender: 1));
+        await path.Far.ReceivesAsync([likeStream]);
+        Assert.Null(path.StreamOf(sender: 1));
         Assert.Null(path.Acceptor.To(path.Node));
     }
 
@@ -48,13 +48,13 @@ public sealed class DirectPathTests(Certificates certificates) : TransportTest(c
     {
         var path = await ConnectAsync(isEnabled: false);
         path.Acceptor.IsEnabled = true;
-        Assert.Null(path.LaneOf(sender: 1));
+        Assert.Null(path.StreamOf(sender: 1));
         await path.SettleAsync();
 
-        Assert.Null(path.Writer.LaneOf(sender: 1, asksAgain: true));
+        Assert.Null(path.Writer.StreamOf(sender: 1, asksAgain: true));
         await path.SettleAsync();
 
-        Assert.NotNull(path.LaneOf(sender: 1));
+        Assert.NotNull(path.StreamOf(sender: 1));
     }
 
     [Fact]
@@ -66,11 +66,11 @@ public sealed class DirectPathTests(Certificates certificates) : TransportTest(c
         dialler.IsEnabled = DirectPaths.Of(to.Transport.System).IsEnabled = true;
         var writer = dialler.To(to.Address.WithProtocol("akka.tcp"))!;
 
-        writer.LaneOf(sender: 1, asksAgain: true);
+        writer.StreamOf(sender: 1, asksAgain: true);
         await near.DeliversToAsync(far);
         await far.DeliversToAsync(near);
 
-        Assert.Null(writer.LaneOf(sender: 1, asksAgain: false));
+        Assert.Null(writer.StreamOf(sender: 1, asksAgain: false));
     }
 
     [Fact]
@@ -88,15 +88,15 @@ public sealed class DirectPathTests(Certificates certificates) : TransportTest(c
     }
 
     [Fact]
-    public async Task A_lane_that_newer_ones_have_displaced_is_opened_again_and_gets_no_frame_of_theirs()
+    public async Task A_stream_that_newer_ones_have_displaced_is_opened_again_and_gets_no_frame_of_theirs()
     {
         var path = await ConnectAsync();
-        var first = path.LaneOf(sender: 0)!.Value;
+        var first = path.StreamOf(sender: 0)!.Value;
         Open(path, first);
-        var newer = Enumerable.Range(1, DirectPaths.MaxLanes).Select(sender => path.LaneOf(sender)!.Value).ToList();
+        var newer = Enumerable.Range(1, DirectPaths.MaxStreams).Select(sender => path.StreamOf(sender)!.Value).ToList();
 
-        newer.ForEach(lane => path.Write(lane, 99));
-        var again = path.LaneOf(sender: 0)!.Value;
+        newer.ForEach(stream => path.Write(stream, 99));
+        var again = path.StreamOf(sender: 0)!.Value;
         Open(path, again);
         path.Write(again, 1);
         await path.SettleAsync();
@@ -111,10 +111,10 @@ public sealed class DirectPathTests(Certificates certificates) : TransportTest(c
         var node = await ListenAsync(Driver.Sockets);
         DirectPaths.Of(node.Transport.System).IsEnabled = true;
         var (near, far) = (await (await ListenAsync(Driver.Sockets)).DialAsync(node.Address), await node.AcceptAsync());
-        var likeLane = ByteString.CopyFrom(new byte[17]);
+        var likeStream = ByteString.CopyFrom(new byte[17]);
 
-        near.Write([ByteString.Empty, likeLane]);
-        await far.ReceivesAsync([likeLane]);
+        near.Write([ByteString.Empty, likeStream]);
+        await far.ReceivesAsync([likeStream]);
 
         await far.DeliversToAsync(near);
         Assert.Equal(17, (await near.ReceiveAsync()).Length);
@@ -128,10 +128,10 @@ public sealed class DirectPathTests(Certificates certificates) : TransportTest(c
 
         for (var sender = 1; sender <= 2; sender++)
         {
-            var (never, lane) = (stray.LaneOf(sender)!.Value, honest.LaneOf(sender)!.Value);
+            var (never, stream) = (stray.StreamOf(sender)!.Value, honest.StreamOf(sender)!.Value);
             await stray.HoldAsync(never, frames: 270);
-            await honest.HoldAsync(lane, frames: 20);
-            Open(honest, lane);
+            await honest.HoldAsync(stream, frames: 20);
+            Open(honest, stream);
             Open(stray, never);
 
             Assert.Equal(20 * sender, _received.Count);
@@ -143,16 +143,16 @@ public sealed class DirectPathTests(Certificates certificates) : TransportTest(c
     public async Task Peers_that_reach_the_limit_together_are_not_accused()
     {
         var acceptor = await ListenAsync(Driver.Sockets);
-        List<(Ends Path, Lane Lane)> peers = [];
+        List<(Ends Path, DirectStream DirectStream)> peers = [];
 
         for (var i = 0; i < 8; i++)
         {
             var path = await ConnectAsync(acceptor);
-            peers.Add((path, path.LaneOf(sender: 1)!.Value));
-            await path.HoldAsync(peers[^1].Lane, frames: 50);
+            peers.Add((path, path.StreamOf(sender: 1)!.Value));
+            await path.HoldAsync(peers[^1].Stream, frames: 50);
         }
 
-        peers.ForEach(peer => Open(peer.Path, peer.Lane));
+        peers.ForEach(peer => Open(peer.Path, peer.Stream));
         Assert.Equal(5 * 50, _received.Count);
         Assert.Empty(acceptor.Log.Messages);
     }
@@ -161,31 +161,31 @@ public sealed class DirectPathTests(Certificates certificates) : TransportTest(c
     public async Task Waiting_frames_are_limited_with_a_warning_and_their_memory_ends_with_the_connection()
     {
         var path = await ConnectAsync();
-        var (lane, other) = (path.LaneOf(sender: 1)!.Value, path.LaneOf(sender: 2)!.Value);
+        var (stream, other) = (path.StreamOf(sender: 1)!.Value, path.StreamOf(sender: 2)!.Value);
 
-        await path.HoldAsync(lane, frames: 300);
+        await path.HoldAsync(stream, frames: 300);
         await path.HoldAsync(other, frames: 1);
-        Open(path, lane);
+        Open(path, stream);
         Assert.Equal(20, _received.Count); // 279 fitted, and were dropped with the next one.
         Assert.Single(path.Log.Messages, line => line.Contains("Dropped frames", StringComparison.Ordinal));
         Assert.False(path.Acceptor.TryHold(DirectPaths.MaxHeldBytes));
 
         path.Near.Close();
-        await AdvanceUntilAsync(Await.ThatAsync(() => path.Acceptor.From(lane.Token) is null, "the path has ended"));
+        await AdvanceUntilAsync(Await.ThatAsync(() => path.Acceptor.From(stream.Token) is null, "the path has ended"));
         Assert.True(path.Acceptor.TryHold(DirectPaths.MaxHeldBytes));
     }
 
     [Fact]
-    public async Task Frames_that_have_arrived_outlast_their_connection_until_Akka_has_opened_their_lane()
+    public async Task Frames_that_have_arrived_outlast_their_connection_until_Akka_has_opened_their_stream()
     {
         var path = await ConnectAsync();
-        var lane = path.LaneOf(sender: 1)!.Value;
-        path.Write(lane, 1, 2);
+        var stream = path.StreamOf(sender: 1)!.Value;
+        path.Write(stream, 1, 2);
 
         path.Near.Close();
         await Task.WhenAll(path.Far.EndsAsync(), path.Near.EndsAsync());
         await Await.ThatAsync(() => path.Dialler.To(path.Node) is null, "the path has ended");
-        Open(path, lane);
+        Open(path, stream);
 
         Assert.Equal([1, 2], _received);
     }
@@ -194,15 +194,15 @@ public sealed class DirectPathTests(Certificates certificates) : TransportTest(c
     public async Task Akka_gets_a_heartbeat_whenever_only_direct_frames_have_arrived_for_a_while()
     {
         var path = await ConnectAsync();
-        var lane = path.LaneOf(sender: 1)!.Value;
-        Open(path, lane);
+        var stream = path.StreamOf(sender: 1)!.Value;
+        Open(path, stream);
 
         for (var count = 2; count <= 4; count += 2)
         {
             Time.Advance(TimeSpan.FromMilliseconds(100));
-            path.Write(lane, 1);
+            path.Write(stream, 1);
             Assert.Equal([0x12, 0x02, 0x08, 0x03], (await path.Far.ReceiveAsync()).ToByteArray());
-            path.Write(lane, 2);
+            path.Write(stream, 2);
             await Await.ThatAsync(() => _received.Count == count, "the frames have arrived");
             await path.SettleAsync(); // This fails if another heartbeat comes first.
         }
@@ -219,16 +219,16 @@ public sealed class DirectPathTests(Certificates certificates) : TransportTest(c
     }
 
     [Fact]
-    public async Task A_plain_message_sends_the_next_frame_through_Akka_and_makes_every_lane_new()
+    public async Task A_plain_message_sends_the_next_frame_through_Akka_and_makes_every_stream_new()
     {
         var path = await ConnectAsync();
-        var before = new[] { path.LaneOf(sender: 1), path.LaneOf(sender: 2) };
+        var before = new[] { path.StreamOf(sender: 1), path.StreamOf(sender: 2) };
 
         path.Writer.OnPlainMessage();
 
-        Assert.Null(path.LaneOf(sender: 1));
-        Assert.Empty(before.Intersect([path.LaneOf(sender: 2), path.LaneOf(sender: 1)]));
-        Assert.Equal(before[1]!.Value with { Number = 4, IsNew = false }, path.LaneOf(sender: 1));
+        Assert.Null(path.StreamOf(sender: 1));
+        Assert.Empty(before.Intersect([path.StreamOf(sender: 2), path.StreamOf(sender: 1)]));
+        Assert.Equal(before[1]!.Value with { Number = 4, IsNew = false }, path.StreamOf(sender: 1));
     }
 
     [Fact]
@@ -243,11 +243,11 @@ public sealed class DirectPathTests(Certificates certificates) : TransportTest(c
         await Await.ThatAsync(() => path.Dialler.To(path.Node) is null, "the path has ended");
         Assert.False(TryWrite(1));
 
-        bool TryWrite(int length) => path.Writer.TryWrite(lane: 1, length, 0, static (frame, _) => frame.Clear());
+        bool TryWrite(int length) => path.Writer.TryWrite(stream: 1, length, 0, static (frame, _) => frame.Clear());
     }
 
-    private void Open(Ends path, Lane lane) =>
-        path.Acceptor.From(lane.Token)!.Open(lane.Number, frame => _received.Enqueue(frame.Span[0]));
+    private void Open(Ends path, DirectStream stream) =>
+        path.Acceptor.From(stream.Token)!.Open(stream.Number, frame => _received.Enqueue(frame.Span[0]));
 
     private async Task<Ends> ConnectAsync(Driver acceptor = Driver.Sockets, bool isEnabled = true, string hocon = "") =>
         await ConnectAsync(await ListenAsync(acceptor, hocon), isEnabled, hocon);
@@ -261,7 +261,7 @@ public sealed class DirectPathTests(Certificates certificates) : TransportTest(c
         Assert.Null(dialler.To(node));
         (dialler.IsEnabled, accepting.IsEnabled) = (true, isEnabled);
         var path = new Ends(dialler, accepting, node, dialler.To(node)!, near, far, to.Log);
-        Assert.Null(path.LaneOf(sender: 1));
+        Assert.Null(path.StreamOf(sender: 1));
         await path.SettleAsync();
         return path;
     }
@@ -270,16 +270,16 @@ public sealed class DirectPathTests(Certificates certificates) : TransportTest(c
         DirectPaths Dialler, DirectPaths Acceptor, Akka.Actor.Address Node, DirectWriter Writer, ConnectionEnd Near,
         ConnectionEnd Far, Recorder Log)
     {
-        public Lane? LaneOf(long sender) => Writer.LaneOf(sender, asksAgain: false);
+        public DirectStream? StreamOf(long sender) => Writer.StreamOf(sender, asksAgain: false);
 
-        public void Write(Lane lane, params byte[] frames) => Assert.All(
-            frames, value => Assert.True(Writer.TryWrite(lane.Number, 1, value, static (to, from) => to[0] = from)));
+        public void Write(DirectStream stream, params byte[] frames) => Assert.All(
+            frames, value => Assert.True(Writer.TryWrite(stream.Number, 1, value, static (to, from) => to[0] = from)));
 
         /// <summary>Writes frames of 120 kB, and waits until they have arrived.</summary>
-        public Task HoldAsync(Lane lane, int frames)
+        public Task HoldAsync(DirectStream stream, int frames)
         {
             for (var i = 0; i < frames; i++)
-                Assert.True(Writer.TryWrite(lane.Number, 120_000, 0, static (frame, _) => frame.Clear()));
+                Assert.True(Writer.TryWrite(stream.Number, 120_000, 0, static (frame, _) => frame.Clear()));
             return SettleAsync();
         }
 

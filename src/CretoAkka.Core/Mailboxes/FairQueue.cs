@@ -6,13 +6,13 @@ namespace CretoAkka.Core.Mailboxes;
 /// </summary>
 /// <remarks>
 /// <para>
-/// Each peer has a <em>lane</em>. All clients share one, and so do all local messages. A lane keeps its order. A peer's
-/// lane has a <em>backlog</em> if its next message has waited for longer than <see cref="MaxOwnWait"/> behind that
-/// lane's own messages. The lanes without a backlog form one <em>line</em> in the order of arrival.
+/// Each peer has a <em>queue</em>. All clients share one, and so do all local messages. A queue keeps its order. A
+/// peer's queue has a <em>backlog</em> if its next message has waited for longer than <see cref="MaxOwnWait"/> behind
+/// that queue's own messages. The queues without a backlog form one <em>line</em> in the order of arrival.
 /// </para>
 /// <para>
 /// The line may pass a backlog, but no backlog passes the line. While they compete, the line and each backlog get equal
-/// shares of the actor's time, by start-time fair queueing. Serving all lanes in turn would be simpler, but would slow
+/// shares of the actor's time, by start-time fair queueing. Serving all queues in turn would be simpler, but would slow
 /// down a healthy leader beside a job that keeps sending itself messages.
 /// </para>
 /// </remarks>
@@ -26,16 +26,16 @@ internal sealed class FairQueue<T>
     private const int MinIdleSenders = 64;
     private const int MaxIdleCapacity = 1024;
 
-    private readonly Lane _local = new();
-    private readonly Lane _clients = new();
-    private readonly List<Lane> _busy = [];
+    private readonly SenderQueue _local = new();
+    private readonly SenderQueue _clients = new();
+    private readonly List<SenderQueue> _busy = [];
     private readonly Dictionary<string, Sender> _senders = new(StringComparer.Ordinal);
     private readonly Stack<T> _returned = [];
     private int _forgetIdleAt = MinIdleSenders;
     private long _arrivals;
 
-    // The message that the actor is handling. The line pays for it from the account of the local lane.
-    private (Lane Lane, Lane Payer, TimeSpan Since)? _running;
+    // The message that the actor is handling. The line pays for it from the account of the local queue.
+    private (SenderQueue Queue, SenderQueue Payer, TimeSpan Since)? _running;
 
     // The virtual time at which that message's turn began.
     private TimeSpan _turn;
@@ -67,12 +67,12 @@ internal sealed class FairQueue<T>
                 _senders[peer] = sender = client;
             sender.Process = process;
         }
-        if (sender.Lane == _clients && !isClient)
-            GiveOwnLane(sender);
-        else if (sender.Waiting == 0 && (isClient || sender.Lane is null))
-            sender.Lane = isClient ? _clients : new();
+        if (sender.Queue == _clients && !isClient)
+            GiveOwnQueue(sender);
+        else if (sender.Waiting == 0 && (isClient || sender.Queue is null))
+            sender.Queue = isClient ? _clients : new();
         sender.Waiting++;
-        Add(sender.Lane!, new(item, sender, ++_arrivals, sender.Lane!.Worked, PassesNothing: false));
+        Add(sender.Queue!, new(item, sender, ++_arrivals, sender.Queue!.Worked, PassesNothing: false));
     }
 
     /// <summary>Puts back a message that the actor has stashed. It is the next to leave.</summary>
@@ -91,32 +91,32 @@ internal sealed class FairQueue<T>
         item = default!;
         if (Count == 0)
             return false;
-        var lane = _returned.Count > 0 ? _local : ChooseLane();
-        var payer = HasBacklog(lane) ? lane : _local;
-        item = _returned.Count > 0 ? _returned.Pop() : RemoveFirst(lane);
+        var queue = _returned.Count > 0 ? _local : ChooseQueue();
+        var payer = HasBacklog(queue) ? queue : _local;
+        item = _returned.Count > 0 ? _returned.Pop() : RemoveFirst(queue);
         _turn = NextTurnOf(payer);
-        _running = (lane, payer, now);
+        _running = (queue, payer, now);
         Count--;
         return true;
     }
 
-    private void Add(Lane lane, in Entry entry)
+    private void Add(SenderQueue queue, in Entry entry)
     {
-        if (lane.Entries.Count == 0)
-            _busy.Add(lane);
-        lane.Entries.Enqueue(entry);
+        if (queue.Entries.Count == 0)
+            _busy.Add(queue);
+        queue.Entries.Enqueue(entry);
         Count++;
     }
 
-    private T RemoveFirst(Lane lane)
+    private T RemoveFirst(SenderQueue queue)
     {
-        var entry = lane.Entries.Dequeue();
+        var entry = queue.Entries.Dequeue();
         if (entry.Sender is { } sender)
             (sender.Taken, sender.Waiting) = ((sender.Taken + 1) & int.MaxValue, sender.Waiting - 1);
-        if (lane.Entries.Count == 0)
-            _busy.Remove(lane);
-        if (lane.Entries is { Count: 0, Capacity: > MaxIdleCapacity })
-            lane.Entries.TrimExcess();
+        if (queue.Entries.Count == 0)
+            _busy.Remove(queue);
+        if (queue.Entries is { Count: 0, Capacity: > MaxIdleCapacity })
+            queue.Entries.TrimExcess();
         return entry.Item;
     }
 
@@ -133,62 +133,63 @@ internal sealed class FairQueue<T>
         return _senders[peer] = new();
     }
 
-    private Sender? WaitingClientOf(long process) =>
-        _senders.Values.FirstOrDefault(other => other.Process == process && other.Lane == _clients && other.Waiting > 0);
+    private Sender? WaitingClientOf(long process) => _senders.Values
+        .FirstOrDefault(other => other.Process == process && other.Queue == _clients && other.Waiting > 0);
 
-    // A new member often begins as a client. If it stayed in that lane, a flood of clients would hold it up for good.
-    private void GiveOwnLane(Sender sender)
+    // A new member often begins as a client. If it stayed in that queue, a flood of clients would hold it up for good.
+    private void GiveOwnQueue(Sender sender)
     {
-        sender.Lane = new() { Worked = _clients.Worked };
+        sender.Queue = new() { Worked = _clients.Worked };
         var entries = _clients.Entries.ToArray();
         _clients.Entries.Clear();
         _busy.Remove(_clients);
         Count -= entries.Length;
         foreach (var entry in entries)
-            Add(entry.Sender!.Lane!, entry.Sender == sender ? entry with { WorkedBefore = _clients.Worked } : entry);
+            Add(entry.Sender!.Queue!, entry.Sender == sender ? entry with { WorkedBefore = _clients.Worked } : entry);
     }
 
     private void ChargeRunning(TimeSpan now)
     {
-        if (_running is not var (lane, payer, since))
+        if (_running is not var (queue, payer, since))
             return;
         // At least one tick, so that turns go on while a coarse clock stands still.
         var cost = TimeSpan.FromTicks(Math.Clamp((now - since).Ticks, 1, MaxCost.Ticks));
-        lane.Worked += cost;
+        queue.Worked += cost;
         payer.TurnEnd = _turn + cost;
         _running = null;
     }
 
-    private Lane ChooseLane()
+    private SenderQueue ChooseQueue()
     {
         if (_busy.Count == 1)
             return _busy[0];
-        var (next, lineArrival) = ((Lane?)null, long.MaxValue);
-        foreach (var lane in _busy)
+        var (next, lineArrival) = ((SenderQueue?)null, long.MaxValue);
+        foreach (var queue in _busy)
         {
-            if (lane.First.Arrival < lineArrival && !HasBacklog(lane))
-                (next, lineArrival) = (lane, lane.First.Arrival);
+            if (queue.First.Arrival < lineArrival && !HasBacklog(queue))
+                (next, lineArrival) = (queue, queue.First.Arrival);
         }
         var turn = next is { First.PassesNothing: false } ? NextTurnOf(_local) : TimeSpan.MaxValue;
-        foreach (var lane in _busy)
+        foreach (var queue in _busy)
         {
-            if (lane.First.Arrival < lineArrival && NextTurnOf(lane) < turn)
-                (next, turn) = (lane, NextTurnOf(lane));
+            if (queue.First.Arrival < lineArrival && NextTurnOf(queue) < turn)
+                (next, turn) = (queue, NextTurnOf(queue));
         }
         return next!;
     }
 
-    private bool HasBacklog(Lane lane) => lane != _local && lane.Worked - lane.First.WorkedBefore > MaxOwnWait;
+    private bool HasBacklog(SenderQueue queue) =>
+        queue != _local && queue.Worked - queue.First.WorkedBefore > MaxOwnWait;
 
-    // A lane saves up no time while it is idle.
-    private TimeSpan NextTurnOf(Lane payer) => Times.Max(payer.TurnEnd, _turn);
+    // A queue saves up no time while it is idle.
+    private TimeSpan NextTurnOf(SenderQueue payer) => Times.Max(payer.TurnEnd, _turn);
 
     private readonly record struct Entry(
         T Item, Sender? Sender, long Arrival, TimeSpan WorkedBefore, bool PassesNothing);
 
     private sealed class Sender
     {
-        public Lane? Lane { get; set; }
+        public SenderQueue? Queue { get; set; }
 
         public long Process { get; set; }
 
@@ -197,16 +198,16 @@ internal sealed class FairQueue<T>
         public int Waiting { get; set; }
     }
 
-    private sealed class Lane
+    private sealed class SenderQueue
     {
         public Queue<Entry> Entries { get; } = [];
 
         public Entry First => Entries.Peek();
 
-        /// <summary>The time that the actor has spent on the messages of this lane.</summary>
+        /// <summary>The time that the actor has spent on the messages of this queue.</summary>
         public TimeSpan Worked { get; set; }
 
-        /// <summary>The virtual time at which the last turn ended that this lane paid for.</summary>
+        /// <summary>The virtual time at which the last turn ended that this queue paid for.</summary>
         public TimeSpan TurnEnd { get; set; }
     }
 }

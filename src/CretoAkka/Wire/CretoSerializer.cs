@@ -30,7 +30,7 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
     private const string AuthenticatedPrimaryReportManifest = "PC";
     private const string DetouredManifest = "D";
     private const string AuthenticatedDetouredManifest = "DC";
-    private const string OpenLaneManifest = "L";
+    private const string OpenStreamManifest = "L";
 
     /// <summary>The serializer for messages that do not pass Akka.Remote.</summary>
     public static CretoSerializer Shared { get; } = new(null);
@@ -53,7 +53,7 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
         Welcome => WelcomeManifest,
         UnknownSession => UnknownSessionManifest,
         RelayedMessage => RelayManifest,
-        OpenLane => OpenLaneManifest,
+        OpenStream => OpenStreamManifest,
         _ => throw new ArgumentException($"{o.GetType()} is not a message of a session.", nameof(o)),
     };
 
@@ -66,7 +66,7 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
         Welcome m => Encode(WireMapping.ToWire(m)),
         UnknownSession m => Encode(WireMapping.ToWire(m)),
         RelayedMessage m => Encode(WireMapping.ToWire(m)),
-        OpenLane m => Encode(WireMapping.ToWire(m)),
+        OpenStream m => Encode(WireMapping.ToWire(m)),
         AuthenticatedFrame m => m.Bytes.ToArray(),
         AuthenticatedAcknowledged m => m.Bytes.ToArray(),
         PrimaryReport m => Encode(WireMapping.ToWire(m), m.Key),
@@ -161,7 +161,7 @@ internal sealed class CretoSerializer(ExtendedActorSystem? system) : SerializerW
         AuthenticatedPrimaryReportManifest => UnverifiedReport(bytes),
         DetouredManifest => WireMapping.FromWire(Proto.Detoured.Parser.ParseFrom(bytes.Span)),
         AuthenticatedDetouredManifest => UnverifiedDetoured(bytes),
-        OpenLaneManifest => WireMapping.FromWire(Proto.OpenLane.Parser.ParseFrom(bytes.Span)),
+        OpenStreamManifest => WireMapping.FromWire(Proto.OpenStream.Parser.ParseFrom(bytes.Span)),
         _ => new Unknown(Proto.Header.Parser.ParseFrom(bytes.Span).From), // Only newer nodes know this kind.
     };
 

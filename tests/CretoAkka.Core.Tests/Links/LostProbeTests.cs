@@ -34,7 +34,7 @@ public sealed class LostProbeTests : LinkWorld
     [Fact]
     public void Talk_brings_one_ping_forward_to_the_turn_of_this_member_and_frees_no_permit()
     {
-        Turn = T / 10;
+        ProbeDelay = T / 10;
         Link.OnPeerActivity(Now);
         Pass(T / 20);
         Assert.Empty(Hellos);

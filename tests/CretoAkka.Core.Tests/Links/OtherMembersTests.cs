@@ -82,7 +82,7 @@ public sealed class OtherMembersTests : LinkWorld
     [Fact]
     public void A_peer_that_other_members_report_as_recovered_is_pinged_once_after_the_stagger_delay()
     {
-        Turn = T / 5;
+        ProbeDelay = T / 5;
         BeOpen();
         for (var i = 0; i < 3; i++)
         {
@@ -114,7 +114,7 @@ public sealed class OtherMembersTests : LinkWorld
     [Fact]
     public void Reports_of_other_members_never_delay_a_ping()
     {
-        Turn = T * 20;
+        ProbeDelay = T * 20;
         BeOpen();
         Link.OnReportedReturn(Now);
         Link.OnPeerActivity(Now);
@@ -126,7 +126,7 @@ public sealed class OtherMembersTests : LinkWorld
     [Fact]
     public void Circuits_that_opened_together_ping_at_different_times()
     {
-        Turn = T / 5;
+        ProbeDelay = T / 5;
         BeOpen();
         Assert.Equal(0.8, UntilNextPing(), 0.02);
         Assert.Equal(1, UntilNextPing(), 0.02);
@@ -139,7 +139,7 @@ public sealed class OtherMembersTests : LinkWorld
     [InlineData(1.5)]
     public void The_first_ping_after_a_trip_waits_for_at_least_half_a_probe_interval(double turn)
     {
-        Turn = T * turn;
+        ProbeDelay = T * turn;
         BeOpen();
         Assert.InRange(UntilNextPing(), 0.5, 1.01);
     }
@@ -147,7 +147,7 @@ public sealed class OtherMembersTests : LinkWorld
     [Fact]
     public void The_first_probe_after_an_open_period_waits_for_the_stagger_delay()
     {
-        Turn = T / 5;
+        ProbeDelay = T / 5;
         BeOpen();
         while (Circuit.State == CircuitState.Open)
             Pass(T / 100);
@@ -158,7 +158,7 @@ public sealed class OtherMembersTests : LinkWorld
     [Trait("Rule", "rate-limit")]
     public void Critical_messages_are_sent_during_the_stagger_delay_of_the_first_probe()
     {
-        Turn = T / 5;
+        ProbeDelay = T / 5;
         BeOpen();
         while (Circuit.State == CircuitState.Open)
             Pass(T / 100);
@@ -171,7 +171,7 @@ public sealed class OtherMembersTests : LinkWorld
     [Fact]
     public void The_first_probe_after_an_answered_ping_is_sent_at_once()
     {
-        Turn = T / 5;
+        ProbeDelay = T / 5;
         BeOpen();
         UntilNextPing();
         var pings = Hellos.Count;

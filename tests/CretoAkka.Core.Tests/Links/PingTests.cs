@@ -20,7 +20,7 @@ public sealed class PingTests : LinkWorld
         Link.FailPing(1, Now);
         Link.FailPing(1, Now);
 
-        Assert.Equal((1, false), (Circuit.FailureRuns.Session, Link.Knows(1)));
+        Assert.Equal((1, false), (Circuit.FailureRuns.Session, Link.IsPingPending(1)));
     }
 
     [Fact]

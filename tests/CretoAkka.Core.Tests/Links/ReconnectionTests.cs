@@ -59,7 +59,7 @@ public sealed class ReconnectionTests : LinkWorld
     [Fact]
     public void An_early_ping_waits_for_the_stagger_delay()
     {
-        Turn = T / 5;
+        ProbeDelay = T / 5;
         Trip();
         var before = Hellos.Count;
         Link.Reconnected(Now);
@@ -72,7 +72,7 @@ public sealed class ReconnectionTests : LinkWorld
     [Fact]
     public void Only_the_ping_after_the_first_trip_is_staggered()
     {
-        Turn = T / 5;
+        ProbeDelay = T / 5;
         Trip();
         Command(CircuitInput.Answer(Circuit.Generation, TimeSpan.Zero));
         Command(LostProbe());

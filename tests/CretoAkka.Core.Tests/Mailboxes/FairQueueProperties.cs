@@ -5,7 +5,7 @@ namespace CretoAkka.Core.Tests.Mailboxes;
 
 /// <summary>
 /// Drives a queue beside a model: one list in the order of arrival, in which each message notes how long it has waited
-/// for its own lane.
+/// for its own queue.
 /// </summary>
 [Trait("Rule", "mailboxes")]
 public sealed class FairQueueProperties
@@ -37,7 +37,7 @@ public sealed class FairQueueProperties
     {
         public string Sender => sender;
 
-        public string Lane => sender.StartsWith("client", StringComparison.Ordinal) ? "clients"
+        public string Queue => sender.StartsWith("client", StringComparison.Ordinal) ? "clients"
             : sender == Stop ? Local
             : sender;
 
@@ -45,7 +45,7 @@ public sealed class FairQueueProperties
 
         public double OwnWait { get; set; }
 
-        public bool IsBacklog => Lane != Local && OwnWait > 200;
+        public bool IsBacklog => Queue != Local && OwnWait > 200;
     }
 
     private sealed class Model
@@ -56,7 +56,7 @@ public sealed class FairQueueProperties
 
         // The time that each backlog has got, minus that of the line, while the two have competed without a break.
         private readonly Dictionary<string, double> _lead = [];
-        private (string Lane, int Cost)? _running;
+        private (string Queue, int Cost)? _running;
         private TimeSpan _now;
 
         public bool IsEmpty => _waiting.Count + _stashed.Count == 0;
@@ -83,24 +83,24 @@ public sealed class FairQueueProperties
                 return;
             }
             _waiting.Add(message);
-            if (message.Lane == Local)
+            if (message.Queue == Local)
                 _queue.EnqueueLocal(message, passesNothing: message.Sender == Stop);
             else
-                _queue.Enqueue(message, message.Sender, isClient: message.Lane == "clients");
+                _queue.Enqueue(message, message.Sender, isClient: message.Queue == "clients");
         }
 
         private void Take()
         {
-            if (_running is var (lane, cost))
+            if (_running is var (queue, cost))
             {
                 _now += TimeSpan.FromMilliseconds(cost);
-                _waiting.FindAll(m => m.Lane == lane).ForEach(m => m.OwnWait += Math.Clamp(cost, 0.0001, 50));
+                _waiting.FindAll(m => m.Queue == queue).ForEach(m => m.OwnWait += Math.Clamp(cost, 0.0001, 50));
             }
             _running = null;
             Assert.Equal(!IsEmpty, _queue.TryDequeue(_now, out var taken));
             if (IsEmpty)
                 return;
-            _running = (taken.Lane, taken.Cost);
+            _running = (taken.Queue, taken.Cost);
             if (_stashed.TryPop(out var stashed))
             {
                 Assert.Same(stashed, taken);
@@ -115,22 +115,22 @@ public sealed class FairQueueProperties
         private void CheckOrder(Message taken)
         {
             var passed = _waiting[.._waiting.IndexOf(taken)];
-            Assert.DoesNotContain(passed, earlier => earlier.Lane == taken.Lane || taken.Sender == Stop);
-            Assert.All(passed.DistinctBy(earlier => earlier.Lane), first => Assert.True(first.IsBacklog));
+            Assert.DoesNotContain(passed, earlier => earlier.Queue == taken.Queue || taken.Sender == Stop);
+            Assert.All(passed.DistinctBy(earlier => earlier.Queue), first => Assert.True(first.IsBacklog));
         }
 
         private void CheckShares(Message taken)
         {
-            var firsts = _waiting.DistinctBy(message => message.Lane).ToList();
+            var firsts = _waiting.DistinctBy(message => message.Queue).ToList();
             var line = firsts.FindIndex(first => !first.IsBacklog);
-            var rivals = line < 0 || firsts[line].Sender == Stop ? [] : firsts[..line].ConvertAll(first => first.Lane);
-            foreach (var lane in _lead.Keys.Except(rivals).ToList())
-                _lead.Remove(lane);
-            foreach (var lane in rivals)
+            var rivals = line < 0 || firsts[line].Sender == Stop ? [] : firsts[..line].ConvertAll(first => first.Queue);
+            foreach (var queue in _lead.Keys.Except(rivals).ToList())
+                _lead.Remove(queue);
+            foreach (var queue in rivals)
             {
-                var sign = taken.Lane == lane ? 1 : taken.IsBacklog ? 0 : -1;
-                _lead[lane] = _lead.GetValueOrDefault(lane) + (sign * Math.Min(taken.Cost, 50));
-                Assert.InRange(_lead[lane], -101, 101); // One message of each side.
+                var sign = taken.Queue == queue ? 1 : taken.IsBacklog ? 0 : -1;
+                _lead[queue] = _lead.GetValueOrDefault(queue) + (sign * Math.Min(taken.Cost, 50));
+                Assert.InRange(_lead[queue], -101, 101); // One message of each side.
             }
         }
     }

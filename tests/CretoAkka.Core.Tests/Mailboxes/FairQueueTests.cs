@@ -29,7 +29,7 @@ public sealed class FairQueueTests
     }
 
     [Fact]
-    public void Clients_share_one_lane()
+    public void Clients_share_one_queue()
     {
         Add("12345678a9");
 

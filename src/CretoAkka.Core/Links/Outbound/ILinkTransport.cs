@@ -21,7 +21,7 @@ internal interface ILinkTransport<TItem>
     /// The delay that this node adds before a ping, so that the members of a group do not all ping a recovering peer at
     /// the same moment. See <see cref="Quorums.Membership.TurnOf"/>.
     /// </summary>
-    TimeSpan Turn { get; }
+    TimeSpan ProbeDelay { get; }
 
     /// <summary>Returns the nonce for a new session. No peer must be able to guess the nonce.</summary>
     ulong NextNonce();
@@ -39,7 +39,7 @@ internal interface ILinkTransport<TItem>
     /// <summary>
     /// Called when a session has ended. The transport can discard that session's state, such as its keys.
     /// </summary>
-    void Left();
+    void OnSessionEnded();
 
     /// <summary>
     /// Called with the reason why the peer cannot deliver a message. The message then ends as

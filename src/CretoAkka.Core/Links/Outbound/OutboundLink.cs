@@ -309,7 +309,7 @@ internal sealed class OutboundLink<TItem, TPermit>
     {
         if (_session is not null)
             Restart(_restarts.Incarnation, now);
-        _transport.Left();
+        _transport.OnSessionEnded();
     }
 
     /// <summary>Begins a new session, because the peer reports that it does not know the current session.</summary>
@@ -327,7 +327,7 @@ internal sealed class OutboundLink<TItem, TPermit>
     /// </remarks>
     /// <param name="incarnation">Identifies the peer's process.</param>
     /// <param name="now">The current monotonic time.</param>
-    public void BeginForgotten(long incarnation, TimeSpan now)
+    public void OnUnknownSession(long incarnation, TimeSpan now)
     {
         _restarts.OnSessionForgotten(incarnation, now);
         Restart(incarnation, now);
@@ -374,7 +374,7 @@ internal sealed class OutboundLink<TItem, TPermit>
     /// <summary>
     /// Records that more than f members (the number that may be faulty) report that their circuits to the peer have
     /// closed again. Unless this circuit is closed, the next ping is sent after
-    /// <see cref="ILinkTransport{TItem}.Turn"/>.
+    /// <see cref="ILinkTransport{TItem}.ProbeDelay"/>.
     /// </summary>
     /// <remarks>Reports cause at most one early ping per <see cref="LinkPolicy.ProbeInterval"/>.</remarks>
     /// <param name="now">The current monotonic time.</param>
@@ -404,7 +404,7 @@ internal sealed class OutboundLink<TItem, TPermit>
 
     /// <summary>Returns whether a ping was sent and is not answered yet.</summary>
     /// <param name="ping">The number of the ping.</param>
-    public bool Knows(long ping) => SentAt(ping) is not null;
+    public bool IsPingPending(long ping) => SentAt(ping) is not null;
 
     /// <summary>Returns when a ping was sent. Null unless it still awaits its answer.</summary>
     /// <param name="ping">The number of the ping.</param>
@@ -431,7 +431,7 @@ internal sealed class OutboundLink<TItem, TPermit>
             if (number <= _lastEarlyPing)
                 CheckSession(now);
             else
-                BeginForgotten(incarnation, now);
+                OnUnknownSession(incarnation, now);
             return true;
         }
         RecordIncarnation(incarnation, now);
@@ -680,7 +680,7 @@ internal sealed class OutboundLink<TItem, TPermit>
     {
         VoidProbes(now);
         _pings.StartSession(now);
-        _transport.Left();
+        _transport.OnSessionEnded();
         _session!.Requeue(now);
         _whileOpen.EndSession();
         _circuit.Target.Clear();

@@ -137,7 +137,7 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
 
     public void OnReportedReturn(TimeSpan now)
     {
-        var at = Times.Max(now + transport.Turn, _nextReportedReturn);
+        var at = Times.Max(now + transport.ProbeDelay, _nextReportedReturn);
         if (!circuit.IsClosed && TryBringForward(at))
             _nextReportedReturn = at + circuit.Policy.ProbeInterval;
     }
@@ -267,7 +267,7 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
         if (circuit.Circuit.Generation != usedIn)
         {
             usedIn = circuit.Circuit.Generation;
-            TryBringForward(now + transport.Turn);
+            TryBringForward(now + transport.ProbeDelay);
         }
     }
 
@@ -287,13 +287,13 @@ internal sealed class PingScheduler<TItem, TPermit>(LinkCircuit<TPermit> circuit
     // whose circuits opened at the same time thus ping at different times. The result is less than half a ping
     // interval, so the first ping still waits for at least half an interval.
     private TimeSpan TurnWithinInterval() =>
-        TimeSpan.FromTicks(transport.Turn.Ticks % Math.Max(1, Interval(0).Ticks / 2));
+        TimeSpan.FromTicks(transport.ProbeDelay.Ticks % Math.Max(1, Interval(0).Ticks / 2));
 
     // Returns the delay before the first probe of a half-open circuit. If the open period expired, other members' open
     // periods may have expired at the same moment, so each member waits for its turn. If an answered ping ended the
     // open period, no delay is needed, because the members' pings are already staggered.
     private TimeSpan WaitForTurn() =>
-        circuit.Circuit.Cause == TransitionCause.OpenExpired ? transport.Turn : TimeSpan.Zero;
+        circuit.Circuit.Cause == TransitionCause.OpenExpired ? transport.ProbeDelay : TimeSpan.Zero;
 
     // Detecting a silent peer takes up to two timeouts, so the outage is assumed to have begun that long before the
     // trip. A lost connection is detected at once.

@@ -29,16 +29,16 @@ internal sealed class InboundEntryPoint(
             supervisor.Tell(message, sender); // A cluster sensor may have to see it first.
         else if (message is SessionProtocol.IInbound inbound && _names.Of(inbound, sender) is { } peer)
             (peers.FindSender(peer)?.Peer.Actor ?? supervisor).Tell(message, sender);
-        else if (message is SessionProtocol.OpenLane lane && PeerId.IsValid(lane.From))
-            Open(lane, sender);
+        else if (message is SessionProtocol.OpenStream stream && PeerId.IsValid(stream.From))
+            Open(stream, sender);
         else if (message is not SessionProtocol.IInbound && PermanentTempName.HiddenAsk(Provider, Path.Name) is { } ask)
             ask.Tell(message, sender);
         else
             Provider.DeadLetters.Tell(message, sender);
     }
 
-    private void Open(SessionProtocol.OpenLane lane, IActorRef sender) => node.Lanes.Open(
-        lane, message => Receive(message, sender), why => node.MessageLog.Inbound.NotRead(lane.From, "frame", why));
+    private void Open(SessionProtocol.OpenStream stream, IActorRef sender) => node.Streams.Open(
+        stream, message => Receive(message, sender), why => node.MessageLog.Inbound.NotRead(stream.From, "frame", why));
 
     // An acknowledgement finds its circuit as it does on a frame. One for a session that has ended says nothing new.
     private void Receive(object message, IActorRef sender)

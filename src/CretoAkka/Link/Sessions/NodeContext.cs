@@ -60,8 +60,8 @@ internal sealed record NodeContext(
     /// <summary>Passes messages between members whose direct link has failed.</summary>
     public required Carriers Carriers { get; init; }
 
-    /// <inheritdoc cref="DirectLanes"/>
-    public required DirectLanes Lanes { get; init; }
+    /// <inheritdoc cref="DirectStreams"/>
+    public required DirectStreams Streams { get; init; }
 
     /// <inheritdoc cref="Inbound.OpenPaths"/>
     public required OpenPaths OpenPaths { get; init; }

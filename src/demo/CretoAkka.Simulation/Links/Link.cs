@@ -130,7 +130,7 @@ internal sealed class Link : ILinkTransport<Parcel>
                     RecordProgress(m.Acknowledgement);
                 break;
             case LinkMessage.UnknownSession m when m.Nonce == _link.Nonce && _link.IsEstablished:
-                _link.BeginForgotten(m.Incarnation, now);
+                _link.OnUnknownSession(m.Incarnation, now);
                 break;
         }
     }
@@ -167,7 +167,7 @@ internal sealed class Link : ILinkTransport<Parcel>
 
     bool ILinkTransport<Parcel>.IsUp => true;
 
-    TimeSpan ILinkTransport<Parcel>.Turn => _host.TurnAt(_peer);
+    TimeSpan ILinkTransport<Parcel>.ProbeDelay => _host.TurnAt(_peer);
 
     ulong ILinkTransport<Parcel>.NextNonce() => _host.NextNonce();
 
@@ -183,7 +183,7 @@ internal sealed class Link : ILinkTransport<Parcel>
         _host.Transmit(_peer, new LinkMessage.Frame(frame));
     }
 
-    void ILinkTransport<Parcel>.Left()
+    void ILinkTransport<Parcel>.OnSessionEnded()
     {
     }
 

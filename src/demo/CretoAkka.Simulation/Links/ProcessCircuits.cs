@@ -52,7 +52,7 @@ internal sealed class ProcessCircuits
             peer, _peerSettings, _clock, (_, notice) => Take(notice, transitions), _settings.SessionRate, _budget);
         _gates.Add(peer, gate);
         _timeouts.Track(gate);
-        return new(gate, new(gate, new ProbeReporter(gate, () => _timeouts.BeginIncarnation(peer))), transitions);
+        return new(gate, new(gate, new LinkGate(gate, () => _timeouts.BeginIncarnation(peer))), transitions);
     }
 
     /// <summary>Quarantines a peer that is proven faulty, or only suspects it if the budget is exhausted.</summary>

@@ -11,7 +11,7 @@ namespace CretoAkka.Asks;
 /// The replies to one call of <see cref="PeerCircuits.AskQuorum"/>, and the result that they make. Only
 /// <see cref="Judge"/> is thread-safe.
 /// </summary>
-internal sealed class Ballot<T>
+internal sealed class QuorumReplies<T>
 {
     private readonly Electorate _electorate;
     private readonly Member[] _members;
@@ -21,7 +21,7 @@ internal sealed class Ballot<T>
     private readonly ContentKeys? _keys;
     private readonly CallerErrors _errors;
 
-    public Ballot(Electorate electorate, Member[] members, AskQuorumOptions<T> options, CallerErrors errors)
+    public QuorumReplies(Electorate electorate, Member[] members, AskQuorumOptions<T> options, CallerErrors errors)
     {
         (_electorate, _members, _options, _errors) = (electorate, members, options, errors);
         _keys = options.AgreeOn is null ? null : new();

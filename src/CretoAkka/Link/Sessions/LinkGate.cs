@@ -11,7 +11,7 @@ namespace CretoAkka.Sessions;
 /// <param name="gate">The gate of the circuit.</param>
 /// <param name="newIncarnation">Called when the peer turns out to have restarted.</param>
 /// <param name="forgetLatencies">Called when the latencies so far are not typical.</param>
-internal sealed class ProbeReporter(CircuitGate gate, Action? newIncarnation = null, Action? forgetLatencies = null)
+internal sealed class LinkGate(CircuitGate gate, Action? newIncarnation = null, Action? forgetLatencies = null)
     : ILinkGate<Admission>
 {
     /// <inheritdoc/>

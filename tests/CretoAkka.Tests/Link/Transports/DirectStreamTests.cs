@@ -5,10 +5,10 @@ using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Tests.Transports;
 
-public sealed class DirectLaneTests : DirectLaneTest
+public sealed class DirectStreamTests : DirectStreamTest
 {
     private const string Adapter = """
-        akka.remote.adapters.own = "CretoAkka.Tests.Transports.DirectLaneTests+OwnAdapter,CretoAkka.Tests"
+        akka.remote.adapters.own = "CretoAkka.Tests.Transports.DirectStreamTests+OwnAdapter,CretoAkka.Tests"
         akka.remote.dot-netty.tcp.applied-adapters = [own]
         """;
 
@@ -88,11 +88,11 @@ public sealed class DirectLaneTests : DirectLaneTest
     }
 
     [Fact]
-    public async Task A_peer_that_is_added_more_often_than_a_connection_has_lanes_still_gets_one()
+    public async Task A_peer_that_is_added_more_often_than_a_connection_has_streams_still_gets_one()
     {
         var (a, b) = (Start("a"), Start("b"));
         Introduce(a, b);
-        for (var i = 0; i <= DirectPaths.MaxLanes + 1; i++)
+        for (var i = 0; i <= DirectPaths.MaxStreams + 1; i++)
         {
             await SendAsync(a, 1);
             a.Circuits.RemovePeer("b");
@@ -130,10 +130,10 @@ public sealed class DirectLaneTests : DirectLaneTest
         Introduce(a, b);
         await SendUntilDirectAsync(a);
         var (path, random) = (DirectPaths.Of(a.System).To(b.Address)!, new Random(1));
-        var lane = path.LaneOf(a.Circuits.Find("b")!.Peer.Actor.Path.Uid, asksAgain: false)!.Value;
+        var stream = path.StreamOf(a.Circuits.Find("b")!.Peer.Actor.Path.Uid, asksAgain: false)!.Value;
         var entryPoint = ((ExtendedActorSystem)a.System).Provider.ResolveActorRef($"{b.Root}/temp/creto");
-        entryPoint.Tell(new OpenLane("", lane.Token, lane.Number), ActorRefs.NoSender);
-        entryPoint.Tell(new OpenLane("a", Guid.Empty, lane.Number), ActorRefs.NoSender);
+        entryPoint.Tell(new OpenStream("", stream.Token, stream.Number), ActorRefs.NoSender);
+        entryPoint.Tell(new OpenStream("a", Guid.Empty, stream.Number), ActorRefs.NoSender);
 
         foreach (var manifest in "F FC A AC H W L D DC P PC S R X".Split(' '))
         {
@@ -142,14 +142,15 @@ public sealed class DirectLaneTests : DirectLaneTest
                 byte[] frame = [(byte)manifest.Length, .. manifest.Select(letter => (byte)letter), .. new byte[length]];
                 random.NextBytes(frame.AsSpan(^length));
                 var cut = length % 50 == 0 ? frame[..(length / 50)] : frame;
-                Assert.True(path.TryWrite(lane.Number, cut.Length, cut, static (to, from) => from.CopyTo(to)));
+                Assert.True(path.TryWrite(stream.Number, cut.Length, cut, static (to, from) => from.CopyTo(to)));
             }
         }
         await SendUntilDirectAsync(a);
 
         Assert.Same(path, DirectPaths.Of(a.System).To(b.Address));
         Assert.Equal(Enumerable.Range(0, Arrived.Count), Arrived);
-        Assert.Contains(Warnings, line => line.StartsWith("A message of a is not read, frame", StringComparison.Ordinal));
+        Assert.Contains(
+            Warnings, line => line.StartsWith("A message of a is not read, frame", StringComparison.Ordinal));
     }
 
     private Task SendUntilDirectAsync(RemoteNode a) => Await.ThatAsync(

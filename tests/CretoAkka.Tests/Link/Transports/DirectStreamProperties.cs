@@ -4,7 +4,7 @@ namespace CretoAkka.Tests.Transports;
 
 /// <summary>A stream on real sockets, with faults at seeded places.</summary>
 [Trait("Category", "Long")]
-public sealed class DirectLaneProperties : DirectLaneTest
+public sealed class DirectStreamProperties : DirectStreamTest
 {
     private const int Count = 3000;
 

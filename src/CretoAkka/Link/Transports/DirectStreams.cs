@@ -11,12 +11,12 @@ namespace CretoAkka.Transports;
 /// <summary>
 /// Carries the messages of sessions on the <see cref="DirectPaths"/> of the socket transport. Thread-safe.
 /// </summary>
-internal sealed class DirectLanes
+internal sealed class DirectStreams
 {
     private readonly DirectPaths _paths;
     private readonly string _node;
 
-    public DirectLanes(ExtendedActorSystem system, string node)
+    public DirectStreams(ExtendedActorSystem system, string node)
     {
         (_paths, _node) = (DirectPaths.Of(system), node);
         // An adapter may encrypt, delay or drop Akka's bytes, and must not be bypassed. Our filter admits all frames.
@@ -24,7 +24,7 @@ internal sealed class DirectLanes
             && RemoteSends.TryObserve(system, OnSentThroughAkka);
     }
 
-    /// <summary>Sends a message on its sender's lane. Returns false if it must go through Akka.Remote.</summary>
+    /// <summary>Sends a message on its sender's stream. Returns false if it must go through Akka.Remote.</summary>
     /// <param name="entryPoint">The entry point of the other node.</param>
     /// <param name="message">The message.</param>
     /// <param name="sender">The actor of the circuit.</param>
@@ -32,20 +32,21 @@ internal sealed class DirectLanes
     {
         // A session without answers sends hellos, so they repeat the steps that a starting peer may have missed.
         var repeats = message is Hello;
-        if (_paths.To(entryPoint.Path.Address) is not { } path || path.LaneOf(sender.Path.Uid, repeats) is not { } lane)
+        if (_paths.To(entryPoint.Path.Address) is not { } path
+            || path.StreamOf(sender.Path.Uid, repeats) is not { } stream)
             return false;
-        if (lane.IsNew || repeats)
-            entryPoint.Tell(new OpenLane(_node, lane.Token, lane.Number), sender);
+        if (stream.IsNew || repeats)
+            entryPoint.Tell(new OpenStream(_node, stream.Token, stream.Number), sender);
         var frame = new BareFrame(message);
-        return path.TryWrite(lane.Number, frame.Length, frame, static (bytes, frame) => frame.WriteTo(bytes));
+        return path.TryWrite(stream.Number, frame.Length, frame, static (bytes, frame) => frame.WriteTo(bytes));
     }
 
-    /// <summary>Opens a lane of another node, unless its connection has ended.</summary>
-    /// <param name="lane">The request.</param>
+    /// <summary>Opens a stream of another node, unless its connection has ended.</summary>
+    /// <param name="stream">The request.</param>
     /// <param name="receive">Gets each message, on the connection's reader.</param>
     /// <param name="refuse">Gets the reason for each frame that cannot be read.</param>
-    public void Open(OpenLane lane, Action<object> receive, Action<string> refuse) =>
-        _paths.From(lane.Token)?.Open(lane.Lane, frame =>
+    public void Open(OpenStream stream, Action<object> receive, Action<string> refuse) =>
+        _paths.From(stream.Token)?.Open(stream.Stream, frame =>
         {
             try
             {

@@ -7,7 +7,7 @@ using CretoAkka.Tests.Support;
 namespace CretoAkka.Tests.Transports;
 
 /// <summary>Nodes on the socket transport, of which a sends numbered entries to b.</summary>
-public abstract class DirectLaneTest : RemoteNetworkTest
+public abstract class DirectStreamTest : RemoteNetworkTest
 {
     private readonly Dictionary<string, (byte[] PrivateKey, byte[] PublicKey)> _keys =
         "ab".ToDictionary(name => $"{name}", _ => Ed25519PeerAuthenticator.CreateKeyPair());
