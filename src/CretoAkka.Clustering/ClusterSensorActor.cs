@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
 using Akka.Remote;
-using CretoAkka.Gates;
 using CretoAkka.Peers;
 using CretoAkka.Quorums;
 using static Akka.Cluster.ClusterEvent;

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using CretoAkka.Gates;
+using CretoAkka.Peers;
 using CretoAkka.Quorums;
 
 namespace CretoAkka.Clustering;

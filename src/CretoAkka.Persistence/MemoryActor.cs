@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
 using CretoAkka.Circuits;
-using CretoAkka.Peers;
 using CretoAkka.Quorums;
 
 namespace CretoAkka.Persistence;

@@ -4,7 +4,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using CretoAkka.Core.Circuits;
-using CretoAkka.Peers;
 
 namespace CretoAkka.Persistence;
 

@@ -20,15 +20,14 @@ public sealed class FoldersTests
     public void No_folder_needs_one_that_needs_it(string project) =>
         SliceRuleDefinition.Slices().Matching($"{project}.(*)").Should().BeFreeOfCycles().Check(Load(project));
 
-    // From the bottom to the top. The facade is in no folder, and may use all of them.
+    // From the bottom to the top. The last layer is the facade, with the folder Node that builds it.
     private static readonly string[] Layers =
     [
         "AkkaInternals", "Names", "Payloads", "Configuration", "Contracts", "Authentication", "Wire", "Metrics",
-        "Diagnostics",
-        "Gates", "Latency", // Breaker
-        "Logs", "Queues", "References", "Transports", "Sessions", "Channels", // Link
-        "Quorums", "StandIns", "Circuits", "Peers", // Actors
-        "Calls", "Asks", "Facade", "",
+        "Diagnostics", "Breaker",
+        "Link/Logs", "Link/Queues", "Link/References", "Link/Transports", "Link/Sessions", "Link/Channels",
+        "Actors/Quorums", "Actors/StandIns", "Actors/Circuits", "Actors/Peers",
+        "Calls", "Quorums", "",
     ];
 
     // The released CretoConfiguration.CreateNode starts the circuits, which in turn read the configuration.

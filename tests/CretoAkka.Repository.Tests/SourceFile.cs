@@ -23,14 +23,19 @@ internal sealed class SourceFile(string path, string text)
     /// <summary>The namespace that matches the file's folder.</summary>
     public string FolderNamespace => string.Join('.', Folders);
 
-    /// <summary>Its top folder within the project. Empty if it has none.</summary>
-    public string Layer => Folders.ElementAtOrDefault(1) ?? "";
+    /// <summary>Its top folder within the project, with the next one if that only groups. Empty if none.</summary>
+    public string Layer => Path.Split('/')[2..^1] switch
+    {
+        [("Actors" or "Link") and var group, var folder, ..] => $"{group}/{folder}",
+        [] or ["Node"] => "",
+        [var folder, ..] => folder,
+    };
 
     // From the project's folder down, without the folders that only group projects or layers.
     private string[] Folders => Path.Split('/')[1..^1] switch
     {
         ["demo" or "samples", .. var rest] => rest,
-        [("CretoAkka" or "CretoAkka.Tests") and var project, "Actors" or "Link" or "Breaker", .. var rest] =>
+        [("CretoAkka" or "CretoAkka.Tests") and var project, "Node" or "Actors" or "Link" or "Breaker", .. var rest] =>
             [project, .. rest],
         ["CretoAkka.Optional.Tests" or "CretoAkka.Demo.Tests", var package, .. var rest] =>
             [$"CretoAkka.{package}.Tests", .. rest],

@@ -143,7 +143,7 @@ public sealed class DirectPathTests(Certificates certificates) : TransportTest(c
     public async Task Peers_that_reach_the_limit_together_are_not_accused()
     {
         var acceptor = await ListenAsync(Driver.Sockets);
-        List<(Ends Path, DirectStream DirectStream)> peers = [];
+        List<(Ends Path, DirectStream Stream)> peers = [];
 
         for (var i = 0; i < 8; i++)
         {

@@ -1,5 +1,5 @@
+using CretoAkka.Budget;
 using CretoAkka.Core.Circuits;
-using CretoAkka.Gates;
 using CretoAkka.Quorums;
 using static System.FormattableString;
 

@@ -1,5 +1,5 @@
+using CretoAkka.Budget;
 using CretoAkka.Core.Quorums;
-using CretoAkka.Gates;
 
 namespace CretoAkka.Dashboard.Json;
 

@@ -4,6 +4,7 @@ using Akka.Routing;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
+using CretoAkka.Peers;
 using CretoAkka.References;
 using CretoAkka.Sessions.Inbound;
 using static Akka.Actor.FSMBase;

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using CretoAkka.Gates;
 using CretoAkka.Sessions;
 using CretoAkka.Transports;
 

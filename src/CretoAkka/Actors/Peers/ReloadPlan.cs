@@ -1,5 +1,4 @@
 using CretoAkka.Configuration;
-using CretoAkka.Gates;
 
 namespace CretoAkka.Peers;
 

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
 using CretoAkka.Circuits;
-using CretoAkka.Gates;
 using CretoAkka.Payloads;
 using CretoAkka.Sessions;
 

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
-using CretoAkka.Gates;
 using CretoAkka.Sessions;
 
 namespace CretoAkka.Peers;

@@ -1,6 +1,6 @@
 using Akka.Event;
+using CretoAkka.Budget;
 using CretoAkka.Core.Quorums;
-using CretoAkka.Gates;
 
 namespace CretoAkka.Quorums;
 

@@ -1,3 +1,4 @@
+using CretoAkka.Budget;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Quorums;
 using CretoAkka.Gates;

@@ -1,5 +1,5 @@
+using CretoAkka.Budget;
 using CretoAkka.Core.Quorums;
-using CretoAkka.Gates;
 using static System.FormattableString;
 
 namespace CretoAkka.Quorums;

@@ -1,11 +1,13 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
+using CretoAkka.Budget;
 using CretoAkka.Calls;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Quorums;
 using CretoAkka.Gates.CallRules;
 using CretoAkka.Metrics;
+using CretoAkka.Peers;
 using CretoAkka.Quorums;
 
 namespace CretoAkka.Gates;

@@ -1,5 +1,6 @@
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Quorums;
+using CretoAkka.Peers;
 
 namespace CretoAkka.Gates;
 

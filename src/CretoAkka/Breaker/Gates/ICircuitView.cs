@@ -1,4 +1,5 @@
 using CretoAkka.Core.Circuits;
+using CretoAkka.Peers;
 
 namespace CretoAkka.Gates;
 

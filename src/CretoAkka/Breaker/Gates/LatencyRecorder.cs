@@ -6,6 +6,7 @@ using CretoAkka.Diagnostics;
 using CretoAkka.Gates.CallRules;
 using CretoAkka.Latency;
 using CretoAkka.Metrics;
+using CretoAkka.Peers;
 
 namespace CretoAkka.Gates;
 

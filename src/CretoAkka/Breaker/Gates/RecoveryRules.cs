@@ -1,5 +1,7 @@
+using CretoAkka.Budget;
 using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
+using CretoAkka.Peers;
 
 namespace CretoAkka.Gates;
 

@@ -4,6 +4,7 @@ using CretoAkka.Configuration;
 using CretoAkka.Core;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
+using CretoAkka.Peers;
 using CretoAkka.References;
 using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;

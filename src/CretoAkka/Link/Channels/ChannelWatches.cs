@@ -1,4 +1,4 @@
-using CretoAkka.Gates;
+using CretoAkka.Peers;
 using CretoAkka.References;
 using CretoAkka.Sessions.Inbound;
 using static CretoAkka.Circuits.CircuitProtocol;

@@ -2,7 +2,7 @@ using CretoAkka.Configuration;
 using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
-using CretoAkka.Gates;
+using CretoAkka.Peers;
 using CretoAkka.Queues;
 
 namespace CretoAkka.Channels;

@@ -1,6 +1,6 @@
 using CretoAkka.Core.Queues;
-using CretoAkka.Gates;
 using CretoAkka.Payloads;
+using CretoAkka.Peers;
 using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;
 

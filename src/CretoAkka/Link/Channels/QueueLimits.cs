@@ -4,6 +4,7 @@ using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
+using CretoAkka.Peers;
 using CretoAkka.Queues;
 using CretoAkka.Sessions;
 

@@ -2,6 +2,7 @@ using CretoAkka.Core;
 using CretoAkka.Core.Queues;
 using CretoAkka.Gates;
 using CretoAkka.Payloads;
+using CretoAkka.Peers;
 using CretoAkka.References;
 using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;

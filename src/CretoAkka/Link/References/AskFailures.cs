@@ -1,7 +1,7 @@
 using Akka.Actor;
 using CretoAkka.AkkaInternals;
-using CretoAkka.Gates;
 using CretoAkka.Payloads;
+using CretoAkka.Peers;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.References;

@@ -2,6 +2,7 @@ using Akka.Actor;
 using CretoAkka.Gates;
 using CretoAkka.Logs;
 using CretoAkka.Payloads;
+using CretoAkka.Peers;
 
 namespace CretoAkka.References;
 

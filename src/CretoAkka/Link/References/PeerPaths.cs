@@ -1,7 +1,7 @@
 using System.Globalization;
 using Akka.Actor;
-using CretoAkka.Gates;
 using CretoAkka.Payloads;
+using CretoAkka.Peers;
 
 namespace CretoAkka.References;
 

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using CretoAkka.Gates;
+using CretoAkka.Peers;
 using CretoAkka.Transports;
 
 namespace CretoAkka.Sessions;

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using CretoAkka.Gates;
+using CretoAkka.Peers;
 
 namespace CretoAkka.Sessions;
 

@@ -1,3 +1,4 @@
+using CretoAkka.Budget;
 using CretoAkka.Configuration;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Quorums;

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using CretoAkka.Configuration;
-using CretoAkka.Gates;
 using CretoAkka.Peers;
 using CretoAkka.Tests.Support;
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using CretoAkka.Budget;
 using CretoAkka.Calls;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Quorums;

@@ -1,3 +1,4 @@
+using CretoAkka.Budget;
 using CretoAkka.Core.Quorums;
 using CretoAkka.Gates;
 using CretoAkka.Tests.Support;

@@ -1,6 +1,6 @@
+using CretoAkka.Budget;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Quorums;
-using CretoAkka.Gates;
 using CretoAkka.Tests.Gates;
 
 namespace CretoAkka.Tests.Quorums;

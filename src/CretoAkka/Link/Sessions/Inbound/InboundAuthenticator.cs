@@ -1,8 +1,8 @@
 using Akka.Actor;
 using CretoAkka.Authentication;
 using CretoAkka.Core.Sessions;
-using CretoAkka.Gates;
 using CretoAkka.Metrics;
+using CretoAkka.Peers;
 using CretoAkka.Wire;
 using static CretoAkka.Sessions.SessionProtocol;
 

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using CretoAkka.Configuration;
-using CretoAkka.Gates;
+using CretoAkka.Peers;
 
 namespace CretoAkka.Sessions.Inbound;
 

@@ -2,7 +2,7 @@ using Akka.Actor;
 using CretoAkka.AkkaInternals;
 using CretoAkka.Core.Links.Inbound;
 using CretoAkka.Core.Mailboxes;
-using CretoAkka.Gates;
+using CretoAkka.Peers;
 
 namespace CretoAkka.Sessions.Inbound;
 

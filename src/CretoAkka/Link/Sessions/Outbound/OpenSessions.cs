@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
-using CretoAkka.Gates;
+using CretoAkka.Peers;
 using static CretoAkka.Sessions.SessionProtocol;
 
 namespace CretoAkka.Sessions.Outbound;
