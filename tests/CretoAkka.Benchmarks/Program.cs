@@ -1,21 +1,14 @@
-using BenchmarkDotNet.Configs;
-using BenchmarkDotNet.Running;
 using CretoAkka.Benchmarks.Cascades;
 using CretoAkka.Benchmarks.Cases;
 using CretoAkka.Benchmarks.Links;
 using CretoAkka.Benchmarks.Ratios;
 using CretoAkka.Benchmarks.Reads;
 using CretoAkka.Benchmarks.Rounds;
-using CretoAkka.Benchmarks.Throughput;
 
-// `ratios` compares the library with its alternatives. `throughput` runs four replicas under load. `link` sends bulk
-// data over a link with delayed packets. `cascade` lets a dependency of a service hang. `reads` reads from a
-// majority under faults.
-// Other arguments go to BenchmarkDotNet, as in `-- --filter '*'`.
+// `ratios` compares the library with its alternatives. `link` sends bulk data over a link with delayed packets.
+// `cascade` lets a dependency of a service hang. `reads` reads from a majority under faults.
 if (args is ["ratios", .. var rest])
     return await Task.Run(() => RatioCommand.Run(rest));
-if (args is ["throughput", .. var options])
-    return await Task.Run(() => ThroughputCommand.Run(options));
 if (args is ["link", .. var choices])
     return await LinkCommand.Run(choices);
 if (args is ["cascade", .. var lengths])
@@ -34,8 +27,5 @@ if (args is [RoundProcess.Command, var side])
     await RoundProcess.Serve(Enum.Parse<RoundSide>(side));
     return 0;
 }
-
-// BenchmarkDotNet builds this project again. On a busy machine that takes longer than its default limit of two minutes.
-BenchmarkSwitcher.FromAssembly(typeof(RatioCommand).Assembly)
-    .Run(args, ManualConfig.Create(DefaultConfig.Instance).WithBuildTimeout(TimeSpan.FromMinutes(10)));
-return 0;
+await Console.Error.WriteLineAsync("Name a benchmark: ratios, link, cascade or reads.");
+return 2;
