@@ -28,12 +28,8 @@ internal static class CircuitText
         circuit.Trouble is { FailedProbes: > 0 and var failed } ? Text($"{failed}") : "";
 
     /// <summary>The success rate over the last minute, without an outage and the time before it.</summary>
-    public static string Success(CircuitReport circuit) => circuit switch
-    {
-        { Lately.SuccessRateSinceOutage: { } rate } => Percent(rate),
-        { SilentFor: null, Lately: { OutcomesPerSecond: null, SuccessRate: { } rate } } => Percent(rate),
-        _ => "-",
-    };
+    public static string Success(CircuitReport circuit) =>
+        circuit.Lately?.SuccessRateSinceOutage is { } rate ? Percent(rate) : "-";
 
     /// <summary>The messages delivered per second over the last minute.</summary>
     public static string Speed(CircuitReport circuit) =>
@@ -48,7 +44,7 @@ internal static class CircuitText
 
     /// <summary>The calls per second over the last minute, if the peer only gets calls.</summary>
     public static string Calls(CircuitReport circuit) =>
-        circuit is { OnlyCalls: true, Lately.OutcomesPerSecond: { } calls } ? Text($"{calls:0.#}") : "-";
+        circuit is { OnlyCalls: true, Lately.OutcomesPerSecond: var calls } ? Text($"{calls:0.#}") : "-";
 
     /// <summary>The host and port from the peer's actor path.</summary>
     public static string Host(CircuitReport circuit)
@@ -61,7 +57,7 @@ internal static class CircuitText
     /// <summary>The cause of the peer's trouble in words.</summary>
     public static string Cause(CircuitReport circuit) => Printable(circuit switch
     {
-        { Trouble.Why: { } why } => why,
+        { Trouble.Why: var why } => why,
         { Cause: "None" } or { State: "Closed" } => "",
         _ => circuit.Cause,
     });

@@ -42,7 +42,7 @@ internal sealed record NodeReading
 
     public CircuitReport[] Circuits { get; set; } = [];
 
-    /// <summary>The URL of the runbook. Empty if the node's version does not report it.</summary>
+    /// <summary>The URL of the runbook.</summary>
     public string Runbook { get; set; } = "";
 
     /// <summary>The path of the live page.</summary>
@@ -108,7 +108,7 @@ internal sealed record CircuitReport
 
     public bool Suspected { get; set; }
 
-    /// <summary>Empty if the node's version does not report it.</summary>
+    /// <summary>The name of a <c>PeerReach</c>.</summary>
     public string Reach { get; set; } = "";
 
     /// <summary>The member through which it is reached. Null if there is no detour.</summary>
@@ -120,8 +120,6 @@ internal sealed record CircuitReport
 
     /// <summary>The time since the peer last answered, or null if it is not silent.</summary>
     public double? SilentFor { get; set; }
-
-    public double SuccessRate { get; set; }
 
     public int ConsecutiveFailures { get; set; }
 
@@ -143,8 +141,8 @@ internal sealed record CircuitReport
 
     public int Outstanding { get; set; }
 
-    /// <summary>The number of lost messages. Null if the node's version does not report it.</summary>
-    public long? Lost { get; set; }
+    /// <summary>The number of lost messages.</summary>
+    public long Lost { get; set; }
 
     public long Trips { get; set; }
 
@@ -165,8 +163,8 @@ internal sealed record TroubleReading
 
     public string Cause { get; set; } = "";
 
-    /// <summary>The cause in plain words. Null if the node's version does not report it.</summary>
-    public string? Why { get; set; }
+    /// <summary>The cause in plain words.</summary>
+    public string Why { get; set; } = "";
 
     public string? Failure { get; set; }
 
@@ -179,18 +177,15 @@ internal sealed record TroubleReading
 /// <summary>A peer's statistics over the last minute.</summary>
 internal sealed record LatelyReading
 {
-    public double? SuccessRate { get; set; }
-
     public double MessagesPerSecond { get; set; }
 
     public double? SuccessRateSinceOutage { get; set; }
 
-    /// <summary>Null if the node's version reports neither this nor the rate since the outage.</summary>
-    public double? OutcomesPerSecond { get; set; }
+    public double OutcomesPerSecond { get; set; }
 
     public long Lost { get; set; }
 
-    /// <summary>The calls that <c>max-concurrent-calls</c> refused. 0 if the node's version does not say.</summary>
+    /// <summary>The calls that <c>max-concurrent-calls</c> refused.</summary>
     public long OverLimit { get; set; }
 }
 

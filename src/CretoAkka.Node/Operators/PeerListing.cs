@@ -27,7 +27,7 @@ internal sealed class PeerListing
         new(SeenBy, 3, view => CircuitText.Printable(view.Observers)),
         new("silent for", 5, view => CircuitText.Time(view.Circuit.SilentFor), view => view.Circuit.SilentFor > 0),
         new("undelivered", 4, view => CircuitText.Undelivered(view.Circuit), GetsMessages),
-        new("lost", 4, view => view.Circuit.Lost is { } lost ? CircuitText.Text($"{lost}") : "-", GetsMessages),
+        new("lost", 4, view => CircuitText.Text($"{view.Circuit.Lost}"), GetsMessages),
         new("msg/s", 7, view => CircuitText.Speed(view.Circuit), GetsMessages),
         new("calls/s", 5, view => CircuitText.Calls(view.Circuit), view => view.Circuit.OnlyCalls),
         new("success", 5, view => CircuitText.Success(view.Circuit)),

@@ -15,7 +15,7 @@ public sealed class PeerListingTests
             new()
             {
                 Peer = "node-2", State = "Closed", Mode = "Automatic",
-                Lately = new() { SuccessRate = 0.9999, MessagesPerSecond = 12 },
+                Lately = new() { SuccessRateSinceOutage = 0.9999, MessagesPerSecond = 12 },
             },
             new() { Peer = "node-10", State = "Closed", Mode = "Automatic" },
             new()
@@ -29,7 +29,7 @@ public sealed class PeerListingTests
                     Since = Now.AddMinutes(-27), Cause = "ConsecutiveFailures", Failure = "Timeout", FailedProbes = 9,
                     Alert = "CircuitOpen", Why = "its calls timed out",
                 },
-                Lately = new() { SuccessRate = 0 },
+                Lately = new() { SuccessRateSinceOutage = 0 },
             },
             new()
             {
@@ -87,7 +87,7 @@ public sealed class PeerListingTests
 
     [Fact]
     public void A_row_of_80_columns_shows_the_time_the_undelivered_and_lost_messages_and_the_cause() => Assert.Equal(
-        "node-4   Half-open  its calls timed out  04:03        0            -     0 %",
+        "node-4   Half-open  its calls timed out  04:03        0            0     0 %",
         PeerListing.Of(PeerView.Of([Node]), nodes: 1, width: 80).Line(2));
 
     [Fact]
