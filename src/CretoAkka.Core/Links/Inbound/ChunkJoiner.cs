@@ -128,13 +128,12 @@ internal sealed class ChunkJoiner<TPart>(MessageClass of, ReassemblyBudget budge
     }
 }
 
-/// <summary>The result of adding a chunk.</summary>
+/// <summary>The result of adding a chunk. The default value means that it was added, and more must follow.</summary>
 /// <param name="Whole">
 /// The message if the chunk has completed it. Follow it with <see cref="ChunkJoiner{TPart}.Release"/> or
 /// <see cref="ChunkJoiner{TPart}.TakeBack"/>.
 /// </param>
 /// <param name="Status">Delivered, or why the chunk was refused.</param>
 /// <param name="Deferral">Why the stream must not accept the chunk's sequence number yet, or <c>None</c>.</param>
-internal readonly record struct Joined<TPart>(
-    TPart? Whole, DeliveryStatus Status = DeliveryStatus.Delivered, Deferral Deferral = Deferral.None)
+internal readonly record struct Joined<TPart>(TPart? Whole, DeliveryStatus Status, Deferral Deferral)
     where TPart : struct;

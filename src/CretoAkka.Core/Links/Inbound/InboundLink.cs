@@ -207,7 +207,8 @@ internal sealed class InboundLink<TPart, TMessage>(
     {
         var of = position.Class;
         var joiner = position.Chunk is null ? null : _joiners[of.Index] ??= new(of, node.Reassemblies);
-        var (whole, status, deferral) = joiner?.Add(part, position.Chunk!.Value, target, arrival) ?? new(part);
+        var (whole, status, deferral) = joiner?.Add(part, position.Chunk!.Value, target, arrival)
+            ?? new() { Whole = part };
         if (deferral != Deferral.None)
             return deferral;
         TMessage message = default!;
