@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using System.Text.RegularExpressions;
 
 namespace CretoAkka.TestSupport;
 
@@ -19,6 +20,12 @@ internal sealed class NodeFiles : IDisposable
     public string Folder { get; } = Directory.CreateTempSubdirectory("creto-samples-").FullName;
 
     public int PortOf(string node) => _ports.TryGetValue(node, out var port) ? port : _ports[node] = FreePort();
+
+    /// <summary>Replaces the ports that the manual shows, which other tests may be using, by free ones.</summary>
+    /// <remarks>It makes one pass, because a free port such as 25523 can contain a port that is shown.</remarks>
+    public string WithFreePorts(string text) => Regex.Replace(
+        text, @"\b(255|510)[123]\b", port => PortOf(port.Value).ToString(CultureInfo.InvariantCulture),
+        RegexOptions.ExplicitCapture, Await.Limit);
 
     /// <summary>
     /// Writes the file of a node with one peer, and returns its path. <paramref name="more"/> is appended to it.

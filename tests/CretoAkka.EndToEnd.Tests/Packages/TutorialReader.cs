@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
 
@@ -28,7 +27,7 @@ internal sealed class TutorialReader(PackageFeed feed) : IAsyncDisposable
     {
         while (_fences.TryPeek(out var fence) && fence.Language != "text")
         {
-            var lines = WithFreePorts(_fences.Dequeue().Text).Split('\n');
+            var lines = _ports.WithFreePorts(_fences.Dequeue().Text).Split('\n');
             if (fence.Language != "sh")
             {
                 await File.WriteAllLinesAsync(Path.Combine(_root, lines[0].Split(' ')[1]), lines);
@@ -73,7 +72,7 @@ internal sealed class TutorialReader(PackageFeed feed) : IAsyncDisposable
     /// <summary>Waits until an address of the page serves the next block of output.</summary>
     public async Task SeesInBrowserAsync(string address)
     {
-        var (shown, url) = (NextOutput(), new Uri(WithFreePorts(Quoted(address))));
+        var (shown, url) = (NextOutput(), new Uri(_ports.WithFreePorts(Quoted(address))));
         using var http = new HttpClient();
         await Await.ThatAsync(
             async () => shown.All((await http.GetStringAsync(url)).Split('\n').Contains),
@@ -144,10 +143,6 @@ internal sealed class TutorialReader(PackageFeed feed) : IAsyncDisposable
         Assert.Equal("text", fence.Language);
         return fence.Text.Split('\n');
     }
-
-    private string WithFreePorts(string text) => Regex.Replace(
-        text, @"\b(255|510)[123]\b", port => _ports.PortOf(port.Value).ToString(CultureInfo.InvariantCulture),
-        RegexOptions.ExplicitCapture, Await.Limit);
 
     private static string Quoted(string text)
     {

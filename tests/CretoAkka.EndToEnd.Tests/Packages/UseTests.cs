@@ -8,7 +8,6 @@ public sealed class UseTests(PackageFeed feed)
 {
     private const string Elected = "Elected by node-1 and node-2";
 
-    private static readonly string[] ShownPorts = ["2551", "2552", "2553", "5101", "5102"];
 
     [Fact]
     public async Task A_node_of_the_template_talks_to_a_second_one_beside_it()
@@ -18,7 +17,7 @@ public sealed class UseTests(PackageFeed feed)
         using var ports = new NodeFiles();
         var folder = feed.NewFolder("two-nodes");
         foreach (var file in Directory.EnumerateFiles(folder, "*.conf"))
-            await File.WriteAllTextAsync(file, WithFreePorts(await File.ReadAllTextAsync(file), ports));
+            await File.WriteAllTextAsync(file, ports.WithFreePorts(await File.ReadAllTextAsync(file)));
         await Command.DotNetAsync(folder, "build", "-nologo", "-v:q"); // Concurrent builds would share one folder.
 
         await using var one = Command.StartDotNet(folder, "run", "--no-build");
@@ -144,7 +143,7 @@ public sealed class UseTests(PackageFeed feed)
         var program = Pages.FencesIn("csharp")
             .First(fence => fence.Page == "README.md" && fence.Text.StartsWith("using ", StringComparison.Ordinal))
             .Text;
-        await File.WriteAllTextAsync(Path.Combine(folder, "Program.cs"), WithFreePorts(program, ports));
+        await File.WriteAllTextAsync(Path.Combine(folder, "Program.cs"), ports.WithFreePorts(program));
         return folder;
     }
 
@@ -170,11 +169,6 @@ public sealed class UseTests(PackageFeed feed)
             Assert.Single(node.Lines, line => line.Contains(cause, StringComparison.Ordinal)),
             StringComparison.Ordinal);
     }
-
-    // Other tests run at the same time, so the documented ports may be taken.
-    private static string WithFreePorts(string text, NodeFiles ports) =>
-        ShownPorts.Aggregate(
-            text, (replaced, port) => replaced.Replace(port, Port(ports, port), StringComparison.Ordinal));
 
     private static string Port(NodeFiles ports, string port) =>
         ports.PortOf(port).ToString(CultureInfo.InvariantCulture);

@@ -100,9 +100,9 @@ public sealed class FeaturesTogetherTests
     public async Task The_examples_for_messages_run_beside_a_database_that_is_down()
     {
         using var folder = new TemporaryDirectory();
-        var settings = Pages.FencesIn("hocon").First(fence => fence.Page == "docs/messages.md").Text
-            .Replace("2551", $"{NodeFiles.FreePort()}", StringComparison.Ordinal)
-            .Replace("2552", $"{NodeFiles.FreePort()}", StringComparison.Ordinal);
+        using var ports = new NodeFiles();
+        var settings = ports.WithFreePorts(
+            Pages.FencesIn("hocon").First(fence => fence.Page == "docs/messages.md").Text);
         await File.WriteAllTextAsync(
             Path.Combine(folder.Path, "nodes.conf"),
             $"{settings}\ncreto.quorum {{ fault-model = crash, members {{ node-1 = 1, node-2 = 1 }} }}");

@@ -11,10 +11,8 @@ public sealed class ShownOutputTests
         var source = Pages.FencesIn("csharp").Where(fence => fence.Page == page).ElementAt(index);
         var shown = Pages.FencesIn("text")
             .First(fence => fence.Page == page && fence.Line > source.Line).Text.Split('\n');
-        var code = source.Text
-            .Replace("2551", $"{NodeFiles.FreePort()}", StringComparison.Ordinal)
-            .Replace("2552", $"{NodeFiles.FreePort()}", StringComparison.Ordinal)
-            .Replace("2553", $"{NodeFiles.FreePort()}", StringComparison.Ordinal);
+        using var ports = new NodeFiles();
+        var code = ports.WithFreePorts(source.Text);
 
         await using var program = new Snippet(code).Start(AppContext.BaseDirectory);
         var status = await program.ExitAsync();
