@@ -27,6 +27,7 @@ public sealed class SensorWithKeysTests : ClusterTest
         var (node, log) = StartWithKeys(declares is null ? options : options with { DeclaresMembers = declares.Value });
 
         await Cluster.Get(node).JoinAsync(Cluster.Get(node).SelfAddress);
+        await Await.ThatAsync(() => Cluster.Get(node).SelfMember.Status == MemberStatus.Up, "the node is up");
         await ReportAsync(new ClusterEvent.MemberUp(Cluster.Get(node).SelfMember.CopyUp(1)), to: node);
         await ReportUpAsync(Node("b"), to: node);
         await ReportUpAsync(Node("x"), to: node);
