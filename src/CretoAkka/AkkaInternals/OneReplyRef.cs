@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Dispatch.SysMsg;
+using System.Globalization;
+using System.Runtime.CompilerServices;
 
 namespace CretoAkka.AkkaInternals;
 
@@ -8,14 +10,21 @@ namespace CretoAkka.AkkaInternals;
 /// The sender of one request. It looks like the reference of an <c>Ask</c>, but has no task and no timer. Thread-safe.
 /// </summary>
 /// <param name="system">The actor system.</param>
-/// <param name="name">A name that no other reference below <c>/temp</c> has, in this process or a later one.</param>
-internal abstract class OneReplyRef(ExtendedActorSystem system, string name) : MinimalActorRef
+/// <param name="prefix">The beginning of the name.</param>
+/// <param name="number">Its end. No other reference below <c>/temp</c> may have both, in any process.</param>
+internal abstract class OneReplyRef(ExtendedActorSystem system, string prefix, long number) : MinimalActorRef
 {
     private IInternalActorRef[]? _watchers = []; // Null after the end.
     private bool _isPublished;
 
-    /// <inheritdoc/>
-    public sealed override ActorPath Path { get; } = system.Provider.TempContainer.Path / name;
+    /// <summary>Compares as Akka does, but needs no path for a <see cref="OneReplyRef"/>.</summary>
+    public static IEqualityComparer<IActorRef> Comparer { get; } = EqualityComparer<IActorRef>.Create(
+        static (one, other) => one is OneReplyRef || other is OneReplyRef ? one == other : Equals(one, other),
+        static one => one is OneReplyRef ? RuntimeHelpers.GetHashCode(one) : one.GetHashCode());
+
+    /// <summary>The path. It is created on first use, because most requests never need it.</summary>
+    public sealed override ActorPath Path => field ??=
+        system.Provider.TempContainer.Path / string.Create(CultureInfo.InvariantCulture, $"{prefix}{number}");
 
     /// <inheritdoc/>
     public sealed override IActorRefProvider Provider => system.Provider;

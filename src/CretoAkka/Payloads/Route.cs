@@ -47,8 +47,9 @@ internal sealed record Route(IActorRef? Origin, ulong To = 0)
     public string? ToPath { get; init; }
 
     /// <summary>Returns whether a sender on any node is the temporary actor of an Ask, or stands in for one.</summary>
-    public static bool IsAsk(IActorRef? sender) => sender?.Path is { } path
-        && (path is { Depth: 2, Parent.Name: "temp" } || path.Name.StartsWith(AskPrefix, StringComparison.Ordinal));
+    public static bool IsAsk(IActorRef? sender) => sender is OneReplyRef
+        || sender?.Path is { Depth: 2, Parent.Name: "temp" }
+        || sender?.Path?.Name.StartsWith(AskPrefix, StringComparison.Ordinal) == true;
 
     /// <summary>
     /// Returns the route of a message, or null if the message has no sender and is for the target actor.

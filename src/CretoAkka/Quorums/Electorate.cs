@@ -8,10 +8,11 @@ namespace CretoAkka.Quorums;
 internal sealed class Electorate
 {
     private readonly string[] _labels;
+    private readonly Membership? _declared;
 
     private Electorate(string[][] sets, string[] labels, Membership? declared, FaultModel model)
     {
-        (Model, _labels) = (model, labels);
+        (Model, _labels, _declared) = (model, labels, declared);
         Names = sets is [var only] ? only : [.. sets[0].Union(sets[1]).Order(StringComparer.Ordinal)];
         Weights = Array.ConvertAll(sets, set => Array.ConvertAll(Names, name =>
             set == Names || Array.BinarySearch(set, name, StringComparer.Ordinal) >= 0
@@ -45,6 +46,9 @@ internal sealed class Electorate
                 [label, " in AndAmong"], declared, model)
             : new([first], [""], declared, model);
     }
+
+    /// <summary>Returns whether the members and the fault model are still those from which it was made.</summary>
+    public bool IsOf(Membership? declared, FaultModel model) => ReferenceEquals(declared, _declared) && model == Model;
 
     /// <summary>Creates the tally of a call.</summary>
     public QuorumTally CreateTally<T>(AskQuorumOptions<T> options)

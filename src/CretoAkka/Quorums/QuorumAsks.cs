@@ -31,6 +31,7 @@ internal sealed class QuorumAsks(
     private readonly PeerAnswers _ownAnswers = new();
     private readonly TargetFinder _ownActors = new(system); // Used only under the lock of the peer table.
     private readonly CancellationTokenSource _stopped = new();
+    private Electorate? _declared; // Of the latest call to all members. Used only under the same lock.
     private long _senders;
 
     public CallerErrors Errors { get; } = new(Logging.GetLogger(system, typeof(QuorumAsks)));
@@ -91,8 +92,7 @@ internal sealed class QuorumAsks(
 
     public MemberRequest CreateSender(IReplyListener round, int number, in AskedMember member, Asked asked)
     {
-        var name = string.Create(CultureInfo.InvariantCulture, $"{NamePrefix}{Interlocked.Increment(ref _senders)}");
-        var sender = new MemberRequest(system, name, round)
+        var sender = new MemberRequest(system, NamePrefix, Interlocked.Increment(ref _senders), round)
         {
             Member = number,
             Asked = asked,
@@ -176,7 +176,12 @@ internal sealed class QuorumAsks(
     private (Electorate, AskedMember[]) FindMembers<T>(AskQuorumOptions<T> options)
     {
         using var still = peers.HoldStill();
-        var electorate = Electorate.Of(options, peers.Membership, peers.Settings.Quorum.FaultModel);
+        var (declared, model) = (peers.Membership, peers.Settings.Quorum.FaultModel);
+        var electorate = options is { Among: null, AndAmong: null } && _declared?.IsOf(declared, model) == true
+            ? _declared
+            : Electorate.Of(options, declared, model);
+        if (options is { Among: null, AndAmong: null })
+            _declared = electorate;
         return (electorate, Array.ConvertAll(electorate.Names, name => Locate(new(name))));
     }
 

@@ -237,8 +237,8 @@ internal interface IReplyListener
 }
 
 /// <summary>The sender of the request to one member. No other member learns it, so none can answer instead.</summary>
-internal sealed class MemberRequest(ExtendedActorSystem system, string name, IReplyListener round)
-    : OneReplyRef(system, name)
+internal sealed class MemberRequest(ExtendedActorSystem system, string prefix, long number, IReplyListener round)
+    : OneReplyRef(system, prefix, number)
 {
     private volatile IReplyListener? _round = round;
 

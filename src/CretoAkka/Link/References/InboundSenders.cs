@@ -51,16 +51,17 @@ internal sealed class InboundSenders(
             _last = (payload.Manifest, read, manifest, null);
         }
         var envelope = _last.Envelope;
-        var sender = envelope.From == 0 || envelope.FromPath == TargetHashOf(view.Peer)
-            ? Target
-            : SiblingAt(envelope.FromPath)
+        var sender = envelope.From == 0 ? Target
+            : (envelope.FromPath == 0 ? null : TargetAt(envelope.FromPath))
                 ?? (_last.Sender ??= PeerRef.SenderOf(view, codec, log, envelope, isProven, Session));
         return (payload with { Serializer = envelope.Serializer, Manifest = _last.Manifest }, sender, envelope.To);
     }
 
     // All messages of a node arrive under one name, even if the application has added several of its actors as peers.
-    private PeerRef? SiblingAt(ulong pathHash)
+    private IActorRef? TargetAt(ulong pathHash)
     {
+        if (TargetHashOf(view.Peer) == pathHash)
+            return Target;
         foreach (var sibling in isProven ? [] : siblingsOf(view.Peer))
         {
             if (sibling.Peer.HasSession && TargetHashOf(sibling.Peer) == pathHash)
