@@ -23,30 +23,34 @@ internal sealed class BoundedJsonWriter : IBufferWriter<byte>
     private static BoundedJsonWriter? _current;
 
     private readonly Utf8JsonWriter _json;
-    private byte[] _buffer = [];
+    private readonly byte[] _own = new byte[MinBuffer]; // Most messages need no other buffer.
+    private byte[] _buffer;
     private bool _isRented;
     private int _written;
     private int _maxBytes;
 
-    private BoundedJsonWriter(JsonSerializerOptions options) =>
+    private BoundedJsonWriter(JsonSerializerOptions options)
+    {
+        _buffer = _own;
         _json = new(this, new() { Encoder = options.Encoder, MaxDepth = options.MaxDepth, SkipValidation = true });
+    }
 
     /// <summary>Returns the JSON of a message. It may still be somewhat larger than the limit.</summary>
     /// <exception cref="InternalBufferOverflowException">The message is larger than the limit.</exception>
     public static ReadOnlyMemory<byte> Write(object message, JsonTypeInfo type, int maxBytes)
     {
-        var (writer, outer) = (_idle ?? new(type.Options), _current);
-        (_idle, _current, writer._maxBytes) = (null, writer, maxBytes); // A getter of the message may send another message.
+        var (writer, outer) = (_idle ?? new(type.Options), _current); // A getter may send another message.
+        (_idle, _current, writer._maxBytes) = (null, writer, maxBytes);
         try
         {
             JsonSerializer.Serialize(writer._json, message, type);
             var written = writer._buffer.AsMemory(0, writer._written);
-            return writer._isRented ? written.ToArray() : written;
+            return writer._isRented || writer._buffer == writer._own ? written.ToArray() : written;
         }
         finally
         {
             writer._json.Reset();
-            writer.Replace([], isRented: false);
+            writer.Replace(writer._own, isRented: false);
             writer._written = 0;
             (_idle, _current) = (writer, outer);
         }

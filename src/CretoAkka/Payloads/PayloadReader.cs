@@ -71,15 +71,9 @@ internal sealed class PayloadReader(ExtendedActorSystem system, MessageFormats f
             return new WatchNotice(HasEnded: payload.Data.Span is [1]);
         if (trustsPeers)
             formats.RegisterByName(payload.Manifest);
-        if (formats.Json.Types.Find(payload.Manifest, out refusal) is not { } type)
-            return null;
-        var format = formats.Of(type);
-        if (format.Shape is { } shape)
-            return MessageJson.Read(payload.Data, shape);
-        refusal = format.Writer is null
-            ? formats.Json.Inspect(type).Obstacles.ToString()
-            : "only this node has a serializer for this type. Bind it on the sender too";
-        return null;
+        return formats.ShapeOf(payload.Manifest, out refusal) is { } shape
+            ? MessageJson.Read(payload.Data, shape)
+            : null;
     }
 
     private Status.Success? ReadSuccess(ReadOnlyMemory<byte> data, int depth, out string? refusal)
