@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using System.Diagnostics.CodeAnalysis;
 
 namespace CretoAkka.Sockets;
 
@@ -11,33 +10,25 @@ internal sealed record Framing(int MaxLength, bool IsBigEndian)
 {
     public const int HeaderLength = sizeof(int);
 
-    public void Write<T>(IBufferWriter<byte> output, int length, T payload, SpanAction<byte, T> write)
+    /// <summary>Fills a buffer that has exactly the length of the frame.</summary>
+    public void Write<T>(Span<byte> frame, T payload, SpanAction<byte, T> write)
         where T : allows ref struct
     {
-        var frame = output.GetSpan(HeaderLength + length); // In one piece, so that one system call sends it.
-        BinaryPrimitives.WriteInt32LittleEndian(frame, SwapIfBigEndian(length));
-        write(frame.Slice(HeaderLength, length), payload);
-        output.Advance(HeaderLength + length);
+        BinaryPrimitives.WriteInt32LittleEndian(frame, SwapIfBigEndian(frame.Length - HeaderLength));
+        write(frame[HeaderLength..], payload);
     }
 
-    /// <summary>Removes the first frame from the input. Returns false if that frame is not complete yet.</summary>
+    /// <summary>Returns the length of the first frame with its header, or null if the header is not complete.</summary>
     /// <exception cref="InvalidDataException">The length is negative or too large.</exception>
-    public bool TryRead(ref ReadOnlySequence<byte> input, [NotNullWhen(true)] out byte[]? payload)
+    public int? LengthOf(ReadOnlySpan<byte> input)
     {
-        payload = null;
-        var reader = new SequenceReader<byte>(input);
-        if (!reader.TryReadLittleEndian(out int header))
-            return false;
+        if (!BinaryPrimitives.TryReadInt32LittleEndian(input, out var header))
+            return null;
         var length = SwapIfBigEndian(header);
         if (length < 0 || length > MaxLength)
             throw new InvalidDataException(FormattableString.Invariant(
                 $"it announced a frame of {length} bytes, and the limit is {MaxLength}"));
-        if (!reader.TryReadExact(length, out var bytes))
-            return false;
-        payload = GC.AllocateUninitializedArray<byte>(length);
-        bytes.CopyTo(payload);
-        input = input.Slice(bytes.End);
-        return true;
+        return checked(HeaderLength + length);
     }
 
     private int SwapIfBigEndian(int value) => IsBigEndian ? BinaryPrimitives.ReverseEndianness(value) : value;

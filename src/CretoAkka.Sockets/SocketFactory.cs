@@ -71,6 +71,22 @@ internal sealed class SocketFactory(TransportSettings settings, Action<string>? 
         SetBuffer(socket, SocketOptionName.ReceiveBuffer, settings.ReceiveBufferSize);
     }
 
+    /// <summary>Lets Linux acknowledge several packets at once, until the connection is quiet for a moment.</summary>
+    /// <remarks>A direct path has no answers on which the acknowledgements could ride, so each is a packet.</remarks>
+    public static void DelayAcknowledgements(Socket socket)
+    {
+        const int TcpQuickAck = 12;
+        try
+        {
+            if (OperatingSystem.IsLinux())
+                socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, TcpQuickAck, [0, 0, 0, 0]);
+        }
+        catch (SocketException)
+        {
+            // A sandbox may lack the option. The connection works without it.
+        }
+    }
+
     // Linux reduces a size that is above its limit, while macOS refuses it. DotNetty then keeps the system's size too.
     private void SetBuffer(Socket socket, SocketOptionName buffer, int? bytes)
     {

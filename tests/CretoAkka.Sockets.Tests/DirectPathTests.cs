@@ -247,7 +247,7 @@ public sealed class DirectPathTests(Certificates certificates) : TransportTest(c
     }
 
     private void Open(Ends path, DirectStream stream) =>
-        path.Acceptor.From(stream.Token)!.Open(stream.Number, frame => _received.Enqueue(frame.Span[0]));
+        path.Acceptor.From(stream.Token)!.Open(stream.Number, (frame, ref _) => _received.Enqueue(frame.Span[0]));
 
     private async Task<Ends> ConnectAsync(Driver acceptor = Driver.Sockets, bool isEnabled = true, string hocon = "") =>
         await ConnectAsync(await ListenAsync(acceptor, hocon), isEnabled, hocon);

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Net.Sockets;
 using Akka.Event;
 using Microsoft.Extensions.Time.Testing;
@@ -75,19 +74,6 @@ public sealed class LimitTests(Certificates certificates) : TransportTest(certif
         await Task.WhenAll(peer.EndsAsync(), (await listener.AcceptAsync()).EndsAsync());
         Assert.Contains("the limit is 128000", Assert.Single(listener.Log.Messages), StringComparison.Ordinal);
         await (await ListenAsync(Driver.Sockets)).ConnectAsync(listener);
-    }
-
-    [Fact]
-    public void An_incomplete_frame_is_left_in_the_input_wherever_it_ends()
-    {
-        byte[] frame = [3, 0, 0, 0, 7, 8, 9];
-
-        Assert.All(Enumerable.Range(0, frame.Length + 1), count =>
-        {
-            var input = new ReadOnlySequence<byte>(frame, 0, count);
-            var isRead = new Framing(MaxLength: 3, IsBigEndian: false).TryRead(ref input, out _);
-            Assert.Equal(count == frame.Length ? (true, 0) : (false, count), (isRead, (int)input.Length));
-        });
     }
 
     [Fact]

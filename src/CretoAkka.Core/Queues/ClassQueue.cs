@@ -123,23 +123,23 @@ internal sealed class ClassQueue<TItem>(
     /// <summary>Accepts a new message. If the queue is full, the oldest messages are dropped to make room.</summary>
     public void Accept(Pending<TItem> message, TimeSpan now)
     {
-        _ledger = _ledger with { Accepted = _ledger.Accepted + 1 };
-        message.DueAt = DueAt(message);
-        _hold.OnAccepted(message);
+        if (!TryAccept(message))
+            return;
         if (message.IsSimple && (_simple.Last is null || _simple.Last.DueAt <= message.DueAt))
-        {
             Append(message);
-            Shrink(message, now);
-            return;
-        }
-        message.Lane = lanes.Find(message.Label.Lane);
-        if (IsSuperseded(message))
-        {
-            Finish(message, PendingOutcome.Superseded);
-            return;
-        }
-        InsertWaiting(message);
+        else
+            InsertWaiting(message);
         Shrink(message, now);
+    }
+
+    /// <summary>Accepts a new message as in flight. No message may be waiting.</summary>
+    public void Pass(Pending<TItem> message)
+    {
+        if (!TryAccept(message))
+            return;
+        if (!message.IsSimple && message.Label.Key is { } key)
+            message.Key = _keys.Of(key);
+        AddInFlight(message);
     }
 
     /// <summary>Releases the held messages that have used up most of their maximum age.</summary>
@@ -175,10 +175,7 @@ internal sealed class ClassQueue<TItem>(
     public void Send(Pending<TItem> message)
     {
         RemoveWaiting(message);
-        _hold.OnSent(message);
-        message.Key?.AddInFlight(message);
-        message.State = PendingState.InFlight;
-        _inFlight.AddAfter(_inFlight.Last, message);
+        AddInFlight(message);
     }
 
     /// <summary>
@@ -296,6 +293,21 @@ internal sealed class ClassQueue<TItem>(
     /// <summary>Returns whether a message is obsolete because of a newer version or a watermark.</summary>
     public bool IsSuperseded(Pending<TItem> message) =>
         message.Lane?.IsSuperseded(message) == true || _keys.IsSuperseded(message);
+
+    // Counts a new message. Returns false if it has ended at once, because it is obsolete.
+    private bool TryAccept(Pending<TItem> message)
+    {
+        _ledger = _ledger with { Accepted = _ledger.Accepted + 1 };
+        message.DueAt = DueAt(message);
+        _hold.OnAccepted(message);
+        if (message.IsSimple)
+            return true;
+        message.Lane = lanes.Find(message.Label.Lane);
+        if (!IsSuperseded(message))
+            return true;
+        Finish(message, PendingOutcome.Superseded);
+        return false;
+    }
 
     // Reserved messages do not count, because their senders have waited for room and must not displace other messages.
     private bool IsOverfull(QueueBounds bounds) => Exceeds(bounds, Droppable, Bytes - _reservedBytes);
@@ -448,6 +460,14 @@ internal sealed class ClassQueue<TItem>(
         message.Lane?.Remove(message);
         if (message.Key is not null)
             message.Key.Waiting = null;
+    }
+
+    private void AddInFlight(Pending<TItem> message)
+    {
+        _hold.OnSent(message);
+        message.Key?.AddInFlight(message);
+        message.State = PendingState.InFlight;
+        _inFlight.AddAfter(_inFlight.Last, message);
     }
 
     private void RemoveInFlight(Pending<TItem> message)

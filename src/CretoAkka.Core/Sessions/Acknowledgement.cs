@@ -42,6 +42,20 @@ internal readonly record struct Acknowledgement(ulong Nonce, long Incarnation, l
 
     /// <summary>A number that grows while the receiver lacks memory, and its actors work through their mail.</summary>
     public long RoomProgress { get; init; }
+
+    /// <summary>Whether the receiver has delivered all that it has received, and takes more.</summary>
+    public bool IsPlain
+    {
+        get
+        {
+            foreach (var report in Streams)
+            {
+                if (report is not { Deferral: Deferral.None, Exceptions: [] } || report.Through != report.Received)
+                    return false;
+            }
+            return Mailbox == MailboxState.Normal && WaitingMarker == 0;
+        }
+    }
 }
 
 /// <summary>The result of validating an acknowledgement.</summary>

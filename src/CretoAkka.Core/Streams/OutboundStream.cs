@@ -98,6 +98,9 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     /// <summary>Whether segments wait to be sent again.</summary>
     public bool IsRewound => _next <= Last;
 
+    /// <summary>Whether the stream has sent all its segments, and nothing but its window holds back the next.</summary>
+    public bool IsFlowing => !IsRewound && Partial is null && !IsPaused && Deferral == Deferral.None;
+
     /// <summary>Since when messages have waited for a higher class. Null if none waits.</summary>
     public TimeSpan? YieldsSince { get; set; }
 
@@ -160,6 +163,10 @@ internal sealed class OutboundStream<TItem>(MessageClass of)
     /// <summary>Allows a probe if the receiver has had everything for a while, and nothing was confirmed.</summary>
     public void UpdateProbe(bool isWindowFull, SessionPolicy policy, TimeSpan now) =>
         _probe.Update(isWindowFull && Received == Last && !MayProbe, policy, now);
+
+    /// <summary>Returns how much of the window is free.</summary>
+    public (int Messages, long Bytes) Room(SessionPolicy policy) =>
+        (Window.Messages(policy) - SegmentsInFlight, Window.Bytes(policy) - BytesInFlight);
 
     /// <summary>Returns whether less than a quarter of the window is free.</summary>
     public bool IsNearlyFull(SessionPolicy policy) =>

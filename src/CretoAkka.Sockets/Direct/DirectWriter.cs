@@ -58,7 +58,7 @@ internal sealed class DirectWriter(Connection connection) : IDirectEnd
         });
 
     /// <inheritdoc/>
-    public bool TryHandle(ReadOnlyMemory<byte> frame)
+    public bool TryHandle(ReadOnlyMemory<byte> frame, ref byte[]? rented)
     {
         if (!_hasAsked || frame.Span is not [0, .. { Length: TokenLength } token])
             return false;

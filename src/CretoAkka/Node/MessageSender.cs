@@ -24,7 +24,10 @@ internal sealed class MessageSender(
             Tell(peer, new Send(peer, payload, traits) { Route = Route.OfCaller() });
         else if (traits is not null || gate.Peer.OwnTransport is not LocalTransport local
             || !BarePayload.TryTell(gate.Peer.Actor, local, payload))
-            gate.Peer.Send(new Send(peer, payload, traits) { Route = Route.OfCaller() });
+        {
+            var once = gate.Peer.HasSession ? SerializeOnce.Of(node.Codec, payload, peer) : null;
+            gate.Peer.Send(new Send(peer, payload, traits) { Route = Route.OfCaller(), SerializeOnce = once });
+        }
     }
 
     /// <summary>Waits until the queue has room, and sends a message.</summary>

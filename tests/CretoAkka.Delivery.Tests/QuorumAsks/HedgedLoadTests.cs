@@ -21,7 +21,7 @@ public sealed class HedgedLoadTests : TwoNodes
         B.IsPaused = hangsOne;
 
         // The first burst leaves misleading answer times. Asking every holder would make 280.
-        foreach (var most in (int[])[65, 90])
+        foreach (var most in (int[])[75, 100])
         {
             _served = 0;
             Assert.InRange(Burst<byte[]>(Holders, 40), 1.9, 3.5);

@@ -1,6 +1,8 @@
 using Akka.Actor;
 using CretoAkka.Payloads;
 using CretoAkka.Tests.Support.Virtual;
+using System.Runtime.InteropServices;
+using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Payloads;
@@ -50,6 +52,30 @@ public sealed class SerializeOnceTests : VirtualNetworkTest
         Network.PassUntil(() => b.Received.Messages.Count == 1, OpenTimeout);
 
         Assert.Equal("of one", b.Received.Messages.Single());
+    }
+
+    [Fact]
+    public void An_object_that_is_told_to_several_peers_is_serialized_once_and_anew_when_it_is_told_later()
+    {
+        using var network = new VirtualNetwork { Seed = 1 };
+        var nodes = "abcd".Select(name => network.Start($"{name}")).ToList();
+        network.Introduce();
+        network.Pass(Seconds(2));
+        var (a, entry) = (nodes[0].Circuits, new byte[100_000]);
+
+        a.GetActor("b").Tell(entry);
+        a.Send("c", entry);
+        network.Settle();
+        entry[0] = 1;
+        a.GetActor("d").Tell(entry);
+        a.Send("c", entry);
+        network.Pass(Ms(200));
+
+        Assert.Equal(
+            [[0], [0, 1], [1]], nodes.Skip(1).Select(n => n.Received.Messages.Select(m => (int)((byte[])m)[0])));
+        var arrays = network.LogOf<SessionProtocol.Frame>("a").SelectMany(frame => frame.What.Payloads)
+            .Select(part => MemoryMarshal.TryGetArray(part.Data, out var bytes) ? bytes.Array : null);
+        Assert.Equal(2, arrays.Distinct().Count());
     }
 
     [Fact]

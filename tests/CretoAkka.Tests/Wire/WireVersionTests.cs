@@ -10,7 +10,7 @@ public sealed class WireVersionTests : AuthenticNetworkTest
     [Theory]
     [InlineData(5, 5, true, "too old. Upgrade that node")]
     [InlineData(1, 5, false, "too old. Upgrade that node")]
-    [InlineData(7, 8, false, "too new. Upgrade this node")]
+    [InlineData(8, 9, false, "too new. Upgrade this node")]
     public void A_node_without_our_version_gets_no_session_and_the_log_names_it_once_with_the_step(
         int lowest, int highest, bool hasKeys, string advice)
     {
@@ -28,6 +28,7 @@ public sealed class WireVersionTests : AuthenticNetworkTest
     [Theory]
     [InlineData(5, 6)]
     [InlineData(6, 7)]
+    [InlineData(7, 8)]
     public void A_node_that_offers_our_version_among_others_gets_a_session(int lowest, int highest)
     {
         var (_, b) = Offer(lowest, highest, hasKeys: false);

@@ -121,6 +121,9 @@ internal sealed class InboundLink<TPart, TMessage>(
         };
     }
 
+    /// <inheritdoc cref="StreamReceiver.OnReturnFrame"/>
+    public void OnReturnFrame(TimeSpan now) => _receiver.OnReturnFrame(now);
+
     /// <summary>Delivers the new messages of a well-formed frame, and schedules their acknowledgement.</summary>
     /// <returns>Whether the frame contained a new message or chunk.</returns>
     public bool Receive(in InboundFrame<TPart> frame, IInboundTarget<TPart, TMessage> target, in Arrival arrival)
@@ -139,7 +142,7 @@ internal sealed class InboundLink<TPart, TMessage>(
         if (!frame.Parts.IsEmpty && stream.IsInOrder(position.After))
             DeliverAll(frame, target, arrival);
         _isAtLimit = target.IsFull;
-        if (_watch?.Update(arrival.Actor, now) == true)
+        if (_watch?.OnFrame(arrival.Actor, hasMarker: frame.Marker > 0, now) == true)
             _receiver.DueBy(now);
         // A target that confirms has no watch, but the health check must learn of it too.
         // Such a target may spend the whole delivery timeout on one message before it counts as stuck.

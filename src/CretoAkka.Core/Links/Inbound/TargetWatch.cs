@@ -9,13 +9,17 @@ namespace CretoAkka.Core.Links.Inbound;
 /// </summary>
 internal sealed class TargetWatch(SessionPolicy policy, TimeSpan stuckTimeout)
 {
+    private static readonly TimeSpan FrameInterval = TimeSpan.FromMilliseconds(10);
+
     private ITargetActor? _target;
+    private TimeSpan _readAt;
     private MailboxMonitor? _monitor;
     private (int Messages, long Bytes) _added;
 
     public MailboxState State => _monitor?.State ?? MailboxState.Normal;
 
-    public TimeSpan? NextReading => _monitor?.NextReading;
+    public TimeSpan? NextReading =>
+        Times.Earliest(_monitor?.NextReading, _added.Messages > 0 ? _readAt + FrameInterval : null);
 
     /// <summary>Counts a message from the peer that was delivered to the target.</summary>
     public void Add(int bytes) => _added = (_added.Messages + 1, _added.Bytes + bytes);
@@ -24,14 +28,23 @@ internal sealed class TargetWatch(SessionPolicy policy, TimeSpan stuckTimeout)
     /// <returns>Whether <see cref="State"/> has changed.</returns>
     public bool Update(TimeSpan now) => Update(_target, now);
 
+    /// <summary>
+    /// Reads the mailbox after a frame, unless a reading a moment ago was normal and little has come since.
+    /// </summary>
+    /// <returns>Whether <see cref="State"/> has changed.</returns>
+    public bool OnFrame(ITargetActor? target, bool hasMarker, TimeSpan now) =>
+        (hasMarker || target != _target || State != MailboxState.Normal || now - _readAt >= FrameInterval
+            || _added.Messages >= policy.AckAfterMessages || _added.Bytes >= policy.AckAfterBytes)
+        && Update(target, now);
+
     /// <summary>Reads the mailbox of a target. A target without a local mailbox never counts as slow.</summary>
     /// <returns>Whether <see cref="State"/> has changed.</returns>
-    public bool Update(ITargetActor? target, TimeSpan now)
+    private bool Update(ITargetActor? target, TimeSpan now)
     {
         var (before, reading, added) = (State, target?.ReadMailbox(), _added);
         if (reading is null || !Equals(target, _target))
             _monitor = null;
-        (_target, _added) = (target, default);
+        (_target, _added, _readAt) = (target, default, now);
         if (target is null || reading is null)
             return State != before;
         _monitor ??= new(policy, stuckTimeout, target.MayReorder);

@@ -25,6 +25,7 @@ internal sealed class FrameBuilder<TItem>
     private readonly Action<Segment<TItem>, DeliveryStatus> _settle;
     private readonly List<Numbered<TItem>> _messages = [];
 
+    private OpenFrame _open; // Of the messages in _messages that have passed the queue.
     private RoundTripMeter _roundTrip = new();
 
     // The receiver's running total of arrived frame weights (StreamPosition.Weight), as reported with the last
@@ -97,6 +98,10 @@ internal sealed class FrameBuilder<TItem>
     public bool CanSendNew => Array.Find(_streams, IsNext) is { IsRewound: false, Partial: null } stream
         && HasRoomForNext(stream)
         && !IsHeldBack(stream);
+
+    /// <summary>Whether no message waits, and the peer takes all that the windows allow.</summary>
+    public bool IsFlowing => Queue.Count == 0 && Mailbox == MailboxState.Normal
+        && _streams[0].IsFlowing && _streams[1].IsFlowing && _streams[2].IsFlowing;
 
     /// <summary>When to call <see cref="UpdateProbes"/> again, or null if only events can change anything.</summary>
     public TimeSpan? NextDue =>
@@ -275,6 +280,32 @@ internal sealed class FrameBuilder<TItem>
         return frames;
     }
 
+    /// <inheritdoc cref="OutboundLink{TItem, TPermit}.TryPass"/>
+    public Pending<TItem>? TryPass(TItem item, int bytes, in MessageLabel label, TimeSpan now)
+    {
+        var stream = _streams[label.Class.Index];
+        if (!Queue.Fits(bytes)
+            || (label.Reply == ReplyKind.ToActor && !_picker.MayCarryReplyToActor(stream, label.Class))
+            || !((stream == _open.Stream && _open.Messages > 0 && bytes <= _open.Bytes) || TryOpen(stream, bytes, now))
+            || !Outbox.Pace.TryConsume(now))
+            return null;
+        var message = Queue.Pass(item, bytes, label, now);
+        if (message.State == PendingState.Ended)
+            return message;
+        stream.Add(message, bytes);
+        AddNext(stream);
+        (_open.Messages, _open.Bytes) = (_open.Messages - 1, _open.Bytes - bytes);
+        return message;
+    }
+
+    /// <inheritdoc cref="OutboundLink{TItem, TPermit}.SendPassed"/>
+    public void SendPassed(TimeSpan now)
+    {
+        (var open, _open) = (_open, default);
+        if (open.Stream is { } stream && _messages.Count > 0)
+            Outbox.Transport.Tell(CloseFrame(stream, open.After, fresh: _messages.Count, chunk: null, now));
+    }
+
     /// <summary>Adds a marker to the last frame, or to a new empty frame, and returns the marker's number.</summary>
     public long Mark(List<LinkFrame<TItem>> frames, TimeSpan timeout, TimeSpan now)
     {
@@ -299,6 +330,14 @@ internal sealed class FrameBuilder<TItem>
             Outbox.Transport.Tell(isFollowed ? frame with { IsFollowed = true } : frame);
         }
     }
+
+    /// <inheritdoc cref="OutboundLink{TItem, TPermit}.MayPostpone"/>
+    public bool MayPostpone(in Acknowledgement acknowledgement) =>
+        acknowledgement.IsPlain && acknowledgement.Marker == Markers.Pending.LastAnswered
+        && Outstanding < Policy.AckAfterMessages / 2
+        && _streams[0].BytesInFlight + _streams[1].BytesInFlight < Policy.AckAfterBytes
+        && !_streams[2].HasUnacknowledged
+        && Validate(acknowledgement) == AckVerdict.Accepted;
 
     /// <summary>Validates an acknowledgement, and completes the messages that it covers.</summary>
     public AckOutcome OnAck(in Acknowledgement acknowledgement, TimeSpan now)
@@ -470,13 +509,36 @@ internal sealed class FrameBuilder<TItem>
             if (!TryPrepareNext(stream, room, mayBeChunk: _messages.Count == 0, now))
                 break;
             var segment = stream.Next;
-            _messages.Add(new(stream.Send(Markers.Pending.Last + 1), segment.Message.Item));
+            AddNext(stream);
             bytes += segment.Bytes;
             chunk = segment.IsChunk ? new(segment.Offset, segment.Bytes, segment.Message.Bytes) : null;
         }
-        if (_messages.Count == 0)
-            return null;
         var fresh = (int)Math.Min(_messages.Count, stream.Last - last);
+        return _messages.Count == 0 ? null : CloseFrame(stream, after, fresh, chunk, now);
+    }
+
+    // Begins the frame for a message that passes the queue. The last quarter of the window is left to Build, which
+    // decides whether a small frame is worth sending.
+    private bool TryOpen(OutboundStream<TItem> stream, int bytes, TimeSpan now)
+    {
+        SendPassed(now);
+        var (room, chunkBytes) = (stream.Room(Policy), ChunkBytes(stream));
+        if (bytes > chunkBytes || stream.IsNearlyFull(Policy) || !stream.HasRoom(bytes, Policy))
+            return false;
+        _messages.Clear();
+        var maxBytes = Math.Min(room.Bytes, Math.Min(chunkBytes, FrameBytes(stream)));
+        _open = new(stream, stream.After, Math.Min(room.Messages, MaxFrameMessages), maxBytes);
+        return true;
+    }
+
+    private void AddNext(OutboundStream<TItem> stream)
+    {
+        var item = stream.Next.Message.Item;
+        _messages.Add(new(stream.Send(Markers.Pending.Last + 1), item));
+    }
+
+    private LinkFrame<TItem> CloseFrame(OutboundStream<TItem> stream, long after, int fresh, Chunk? chunk, TimeSpan now)
+    {
         var weight = stream.Class == MessageClass.Bulk ? 0 : Math.Min(_messages.Count, fresh + 1);
         Markers.CountSend(weight);
         var ack = Request(isUrgent: EndsPause(now) || stream.IsNearlyFull(Policy));
@@ -693,6 +755,9 @@ internal sealed class FrameBuilder<TItem>
         var wait = Times.Max(timeout - Times.Min(_roundTrip.Value, timeout / 2), Outbox.Circuit.Target.MinTimeout);
         Markers.Pending.Postpone(now + Times.Min(wait, timeout), maxWait);
     }
+
+    // A frame that still takes messages, and the room that it has left.
+    private record struct OpenFrame(OutboundStream<TItem>? Stream, long After, int Messages, long Bytes);
 }
 
 /// <summary>What the acknowledgements of a session have shown so far.</summary>

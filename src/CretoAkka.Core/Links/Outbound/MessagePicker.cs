@@ -64,6 +64,20 @@ internal sealed class MessagePicker<TItem>(
         ?? (NextOf(stream.Class) is { } own && MayCarry(stream, own) ? own : null)
         ?? (stream == Bypass ? NextPassingReply(stream) : null);
 
+    /// <summary>Returns whether a stream may carry the next reply to an actor, of a class.</summary>
+    /// <remarks>
+    /// Such replies must arrive in order. So they change streams only when the earlier ones have arrived.
+    /// </remarks>
+    public bool MayCarryReplyToActor(OutboundStream<TItem> stream, MessageClass of)
+    {
+        foreach (var other in streams)
+        {
+            if (other != stream && other.CarriesReplyToActor(of))
+                return false;
+        }
+        return true;
+    }
+
     /// <summary>Takes the replies out of the streams that cannot go on, and returns them to the queue.</summary>
     public void WithdrawBlockedReplies(TimeSpan now)
     {
@@ -132,16 +146,8 @@ internal sealed class MessagePicker<TItem>(
     private bool MayCarry(OutboundStream<TItem> stream, Pending<TItem> own) =>
         own.Reply == ReplyKind.None ? !IsOutranked(stream) : KeepsOrder(own, stream);
 
-    // Replies to an actor must arrive in order. So they change streams only when the earlier ones have arrived.
-    private bool KeepsOrder(Pending<TItem> message, OutboundStream<TItem> stream)
-    {
-        for (var i = 0; message.Reply == ReplyKind.ToActor && i < streams.Length; i++)
-        {
-            if (streams[i] != stream && streams[i].CarriesReplyToActor(message.Class))
-                return false;
-        }
-        return true;
-    }
+    private bool KeepsOrder(Pending<TItem> message, OutboundStream<TItem> stream) =>
+        message.Reply != ReplyKind.ToActor || MayCarryReplyToActor(stream, message.Class);
 
     private bool IsBlocked(OutboundStream<TItem> stream) =>
         stream.Deferral == Deferral.NoTarget || (stream.HasUnconfirmed && isWindowFull(stream));

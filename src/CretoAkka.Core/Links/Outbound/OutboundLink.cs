@@ -96,6 +96,17 @@ internal sealed class OutboundLink<TItem, TPermit>
         && _outbox.Pace.NextAt == TimeSpan.Zero
         && _session is { HasRoomForAll: true };
 
+    /// <summary>
+    /// Whether the circuit is closed, the session is open, and no message waits or must be sent again.
+    /// </summary>
+    public bool IsFlowing =>
+        _circuit is { IsClosed: true, IsCurrent: true, IsStopping: false } && Active is { IsFlowing: true }
+        && _transport.IsUp;
+
+    /// <summary>When the next marker is due if a message leaves now. Use it only while the link is flowing.</summary>
+    public TimeSpan NextMarkerAt =>
+        _markers.DueAt(_session!.Markers.DueAt(_circuit.Policy.Session, _circuit.Timeout, hasOutstanding: true));
+
     /// <summary>The bytes that the peer has acknowledged in this session, including chunks.</summary>
     public long AcknowledgedBytes => _session?.AcknowledgedBytes ?? 0;
 
@@ -233,6 +244,11 @@ internal sealed class OutboundLink<TItem, TPermit>
         _markers.Excuse(now);
         _session?.Markers.Pending.Void();
     }
+
+    /// <summary>
+    /// Returns whether an acknowledgement only ends a few messages, so that it can wait for the next.
+    /// </summary>
+    public bool MayPostpone(in Acknowledgement acknowledgement) => _session!.MayPostpone(acknowledgement);
 
     /// <summary>Applies an acknowledgement. Call it only while <see cref="IsEstablished"/> is true.</summary>
     /// <param name="acknowledgement">The acknowledgement.</param>
@@ -534,6 +550,18 @@ internal sealed class OutboundLink<TItem, TPermit>
         if (_circuit is { IsClosed: true, IsCurrent: true } && _session?.Build(int.MaxValue, now) is { } frames)
             _session.Send(frames);
     }
+
+    /// <summary>Numbers a new message and adds it to a frame, without letting it wait in the queue.</summary>
+    /// <remarks>
+    /// Use it only while <see cref="IsFlowing"/> is true. Call <see cref="SendPassed"/> before any other method, and
+    /// <see cref="Advance"/> by <see cref="NextMarkerAt"/>.
+    /// </remarks>
+    /// <returns>The accepted message. Null if it cannot leave at once and whole, so that it must be queued.</returns>
+    public Pending<TItem>? TryPass(TItem item, int bytes, in MessageLabel label, TimeSpan now) =>
+        _session!.TryPass(item, bytes, label, now);
+
+    /// <summary>Sends the frame that <see cref="TryPass"/> has begun, if there is one.</summary>
+    public void SendPassed(TimeSpan now) => _session?.SendPassed(now);
 
     /// <summary>
     /// Records that new messages arrived from the peer. The peer's acknowledgements may be queued behind more of its

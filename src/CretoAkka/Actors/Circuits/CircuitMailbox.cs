@@ -50,7 +50,9 @@ internal sealed class CircuitMailbox(ITimeProvider time, Action<int>? reportUnse
 
     public void Enqueue(IActorRef receiver, Envelope envelope)
     {
-        if (envelope.Message is Send || envelope.Sender is BarePayload || !IsOfLink(envelope.Message, out var isChange))
+        var isChange = false;
+        if (envelope.Message is Send || envelope.Sender is BarePayload
+            || (envelope.Message is not SessionProtocol.Frame && !IsOfLink(envelope.Message, out isChange)))
         {
             _application.Enqueue(envelope);
             return;

@@ -19,8 +19,7 @@ internal static class SendEvents
                 Route = Route.None,
                 SerializeOnce = new(node.Codec, m.Payload), // It may be wrapped first, and then sent directly.
             },
-            Send { Route: null } m when !sender.IsNobody() => m with { Route = Route.OfCommand(sender, m.Receipt) },
-            _ => (Send)command,
+            _ => WithRoute((Send)command, sender),
         };
         if (send.Request is not null)
             return new AwaitRoom(send);
@@ -28,6 +27,11 @@ internal static class SendEvents
             ? new Sendable(send, traits, sender) { MayBeRelayed = command is Relay }
             : new Invalid(send, flaw);
     }
+
+    /// <summary>Routes the replies to the sender of a command, unless the command has a route.</summary>
+    public static Send WithRoute(Send command, IActorRef sender) => command.Route is null && !sender.IsNobody()
+        ? command with { Route = Route.OfCommand(sender, command.Receipt) }
+        : command;
 
     /// <summary>A message that is ready to be sent. The state of the circuit decides what happens to it.</summary>
     /// <param name="Command">The command, with its route.</param>

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using CretoAkka.AkkaInternals;
+using CretoAkka.Gates;
 using CretoAkka.Sessions;
 
 namespace CretoAkka.Peers;
@@ -37,8 +38,28 @@ internal sealed class InboundEntryPoint(
             Provider.DeadLetters.Tell(message, sender);
     }
 
-    private void Open(SessionProtocol.OpenStream stream, IActorRef sender) => node.Streams.Open(
-        stream, message => Receive(message, sender), why => node.MessageLog.Inbound.NotRead(stream.From, "frame", why));
+    private void Open(SessionProtocol.OpenStream stream, IActorRef sender)
+    {
+        (CircuitGate Gate, string Name, string Address)? known = null;
+        node.Streams.Open(stream, OnMessage, why => node.MessageLog.Inbound.NotRead(stream.From, "frame", why));
+
+        // The frames of a peer that was added under its own name belong to it for as long as it has their address.
+        void OnMessage(object message)
+        {
+            var frame = message as SessionProtocol.IFrame;
+            if (known is ({ IsRetired: false, Peer: var peer }, var name, var address)
+                && frame?.From == name && ReferenceEquals(peer.Address, address))
+            {
+                peer.Actor.Tell(message, sender);
+                return;
+            }
+            Receive(message, sender);
+            if (frame is not null && node.HasStarted && PeerId.IsValid(frame.From)
+                && peers.Find(frame.From) is { IsService: false, Peer.Address: { } added } gate
+                && gate.Peer.Node == sender.Path.Address && !gate.Peer.IsSelf)
+                known = (gate, frame.From, added);
+        }
+    }
 
     // An acknowledgement finds its circuit as it does on a frame. One for a session that has ended says nothing new.
     private void Receive(object message, IActorRef sender)

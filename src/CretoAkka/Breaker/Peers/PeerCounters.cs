@@ -55,6 +55,12 @@ internal sealed class PeerCounters
     /// <inheritdoc cref="PeerReport.ReceivedBytes"/>
     public long ReceivedBytes => Interlocked.Read(ref _receivedBytes);
 
+    /// <summary>The messages that have taken the short path. Only the circuit's actor may change it.</summary>
+    public long ShortSends { get; set; }
+
+    /// <summary>The frames and acknowledgements that have taken it. Only the circuit's actor may change it.</summary>
+    public long ShortReceives { get; set; }
+
     /// <summary>Counts a frame for the peer. Thread-safe.</summary>
     public void AddSentBytes(int bytes) => Interlocked.Add(ref _sentBytes, bytes);
 

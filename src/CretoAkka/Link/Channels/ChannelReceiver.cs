@@ -6,6 +6,7 @@ using CretoAkka.Sessions;
 using CretoAkka.Sessions.Detours;
 using CretoAkka.Sessions.Inbound;
 using CretoAkka.Sessions.Outbound;
+using System.Buffers;
 using static CretoAkka.Sessions.ChannelProtocol;
 using static CretoAkka.Sessions.SessionProtocol;
 
@@ -24,14 +25,15 @@ internal sealed class ChannelReceiver(
     /// <summary>The session in which the peer sends. Null until its first message.</summary>
     public InboundSession? Session { get; private set; }
 
-    // The actor of this node that the peer sends to. A peer whose frames have stopped may have restarted or removed
-    // this node, and then no longer knows that actor. One that uses an alias may have several targets on this node.
-    public IActorRef? LocalTarget =>
-        gate.Now - gate.Peer.Liveness.HeardAt <= 2 * KeepAlive && Session is { UsesAlias: false }
-            ? targets.Last
-            : null;
-
     private TimeSpan KeepAlive => node.Settings.Session.KeepAlive;
+
+    /// <summary>Returns the actor of this node that the peer sends to, or null if that is unknown.</summary>
+    /// <remarks>
+    /// A peer whose frames have stopped may have restarted or removed this node, and then no longer knows that actor.
+    /// One that uses an alias may have several targets on this node.
+    /// </remarks>
+    public IActorRef? LocalTarget(TimeSpan now) =>
+        now - gate.Peer.Liveness.HeardAt <= 2 * KeepAlive && Session is { UsesAlias: false } ? targets.Last : null;
 
     /// <summary>Handles a message of either session while the circuit is closed.</summary>
     /// <returns>Whether the backlog must now leave at the drain rate.</returns>
@@ -40,6 +42,13 @@ internal sealed class ChannelReceiver(
         var lastAckAt = gate.Peer.Liveness.LastAckAt;
         Dispatch(message, sender, now);
         return HasSuspectReturned(lastAckAt, now);
+    }
+
+    /// <summary>Handles a frame while the circuit is closed, but not the acknowledgement that rides on it.</summary>
+    public void ReceiveWithoutAck(IFrame frame, IActorRef sender, TimeSpan now)
+    {
+        gate.Peer.Liveness.OnHeard(now);
+        Deliver(frame, sender, now);
     }
 
     /// <summary>Handles a message of either session while the circuit is not closed.</summary>
@@ -122,8 +131,18 @@ internal sealed class ChannelReceiver(
             outbound()?.OnAnswer(ack, sender, now);
         if (inbound is Hello)
             ForgetTarget();
+        return Deliver(inbound, sender, now);
+    }
+
+    private PeerActivity Deliver(IInbound inbound, IActorRef sender, TimeSpan now)
+    {
         var activity = (Session ??= createInbound()).Handle(inbound, sender, now);
         outbound()?.OnPeerActivity(inbound, sender, activity, now);
+        if (inbound is IFrame { Rented: { } bytes } frame)
+        {
+            frame.Rented = null;
+            ArrayPool<byte>.Shared.Return(bytes); // Whatever outlives a frame has copied its bytes.
+        }
         return activity;
     }
 }
