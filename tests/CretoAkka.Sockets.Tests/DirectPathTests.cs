@@ -166,13 +166,25 @@ public sealed class DirectPathTests(Certificates certificates) : TransportTest(c
         await path.HoldAsync(stream, frames: 300);
         await path.HoldAsync(other, frames: 1);
         Open(path, stream);
-        Assert.Equal(20, _received.Count); // 279 fitted, and were dropped with the next one.
+        Assert.Equal(21, _received.Count); // 279 fitted, and were dropped for the next one.
         Assert.Single(path.Log.Messages, line => line.Contains("Dropped frames", StringComparison.Ordinal));
         Assert.False(path.Acceptor.TryHold(DirectPaths.MaxHeldBytes));
 
         path.Near.Close();
         await AdvanceUntilAsync(Await.ThatAsync(() => path.Acceptor.From(stream.Token) is null, "the path has ended"));
         Assert.True(path.Acceptor.TryHold(DirectPaths.MaxHeldBytes));
+    }
+
+    [Fact]
+    public async Task A_stream_that_opens_while_room_is_made_for_one_of_its_frames_has_no_gap()
+    {
+        var path = await ConnectAsync();
+        var stream = path.StreamOf(sender: 1)!.Value;
+        path.Log.OnEvent = () => Open(path, stream); // The warning comes just before the frames are dropped.
+
+        await path.HoldAsync(stream, frames: 300);
+
+        Assert.Equal(300, _received.Count);
     }
 
     [Fact]

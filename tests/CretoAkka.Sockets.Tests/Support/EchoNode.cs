@@ -68,7 +68,13 @@ internal sealed class Recorder : MinimalActorRef
 
     public ConcurrentQueue<string> Messages { get; } = [];
 
+    public Action? OnEvent { get; set; }
+
     public bool Says(string text) => Messages.Any(message => message.Contains(text, StringComparison.Ordinal));
 
-    protected override void TellInternal(object message, IActorRef sender) => Messages.Enqueue($"{message}");
+    protected override void TellInternal(object message, IActorRef sender)
+    {
+        Messages.Enqueue($"{message}");
+        OnEvent?.Invoke();
+    }
 }
