@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
-using Akka.Actor;
-using Akka.Dispatch.SysMsg;
 using System.Globalization;
 using System.Runtime.CompilerServices;
+using Akka.Actor;
+using Akka.Dispatch.SysMsg;
 
 namespace CretoAkka.AkkaInternals;
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Serialization;
@@ -5,7 +6,6 @@ using System.Text;
 using CretoAkka.Core.Queues;
 using CretoAkka.Core.Sessions;
 using CretoAkka.Payloads;
-using System.Collections.Immutable;
 using CretoAkka.Sockets.Direct;
 using static System.Buffers.Binary.BinaryPrimitives;
 using static CretoAkka.Sessions.SessionProtocol;

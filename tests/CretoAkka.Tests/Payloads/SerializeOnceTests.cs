@@ -1,7 +1,7 @@
+using System.Runtime.InteropServices;
 using Akka.Actor;
 using CretoAkka.Payloads;
 using CretoAkka.Tests.Support.Virtual;
-using System.Runtime.InteropServices;
 using CretoAkka.Sessions;
 using static CretoAkka.Circuits.CircuitProtocol;
 

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Akka.Actor;
 using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
@@ -6,7 +7,6 @@ using CretoAkka.Sessions;
 using CretoAkka.Sessions.Detours;
 using CretoAkka.Sessions.Inbound;
 using CretoAkka.Sessions.Outbound;
-using System.Buffers;
 using static CretoAkka.Sessions.ChannelProtocol;
 using static CretoAkka.Sessions.SessionProtocol;
 

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Serialization;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Tests.Support;
-using System.Diagnostics.CodeAnalysis;
 using static CretoAkka.Circuits.CircuitProtocol;
 
 namespace CretoAkka.Tests.Sessions;
