@@ -28,6 +28,9 @@ internal sealed class LiveActor(IActorRef actor, ActorCell cell, Mailbox mailbox
     public static bool HasMessages(IActorRef actor) =>
         actor is ActorRefWithCell local && (local.Underlying.HasMessages || local.Children.Any(HasMessages));
 
+    /// <summary>Returns whether a message waits behind the one that an actor is handling.</summary>
+    public static bool HasNextMessage(IActorContext context) => ((ICell)context).HasMessages;
+
     /// <summary>Returns whether a reference is a local actor, and not an Ask or another kind of reference.</summary>
     public static bool HasMailbox(IActorRef actor) => actor is ActorRefWithCell;
 

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using CretoAkka.AkkaInternals;
 using CretoAkka.Core;
 using CretoAkka.Core.Circuits;
 using CretoAkka.Core.Sessions;
@@ -92,7 +93,7 @@ internal sealed class ShortPath(
             return true;
         }
         gate.Peer.Counters.ShortSends++;
-        if (!((ICell)context).HasMessages || now - _frameBeganAt >= MaxFrameWait)
+        if (!LiveActor.HasNextMessage(context) || now - _frameBeganAt >= MaxFrameWait)
             SendFrame(now);
         return true;
     }
