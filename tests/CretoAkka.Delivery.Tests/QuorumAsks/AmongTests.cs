@@ -27,6 +27,14 @@ public sealed class AmongTests : QuorumGroup
     }
 
     [Fact]
+    public void Calls_with_and_without_named_nodes_do_not_affect_each_other()
+    {
+        StartGroup();
+
+        Assert.Equal(["abc", "cd", "abc", "ad"], [Quorum(), Quorum(Among("cde")), Quorum(), Quorum(Among("ead"))]);
+    }
+
+    [Fact]
     public void A_node_without_declared_members_asks_others_although_its_own_replica_is_unknown()
     {
         StartGroup("creto.quorum.members = null", addsSelf: false);

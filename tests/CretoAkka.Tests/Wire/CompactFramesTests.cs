@@ -70,6 +70,19 @@ public sealed class CompactFramesTests
     }
 
     [Fact]
+    public void A_frame_that_claims_more_messages_than_it_holds_takes_no_memory_for_them()
+    {
+        Read(Write(First));
+        var bytes = Write(First);
+        bytes.AsSpan(4, 2).Fill(0x7F);
+        var before = GC.GetAllocatedBytesForCurrentThread();
+
+        Assert.Throws<SerializationException>(() => Read(bytes));
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 200_000);
+    }
+
+    [Fact]
     public void A_compact_frame_without_its_full_frame_is_lost()
     {
         Write(First);
