@@ -170,7 +170,9 @@ public sealed class TroublePageTests(Chromium chromium)
         await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
 
         await Expect(page.Page.Locator("#troubles li").First).ToContainTextAsync("seen by node-1, node-2", Patient);
-        await Expect(page.Page.Locator("#troubles .peer")).ToHaveTextAsync(["node-3", "node-4"]);
+        // The earlier outage comes first, and these two begin in the same millisecond.
+        await Expect(page.Page.Locator("#troubles .peer")).ToHaveCountAsync(2);
+        Assert.Equal(["node-3", "node-4"], (await page.Page.Locator("#troubles .peer").AllTextContentsAsync()).Order());
     }
 
     [ChromiumFact]
