@@ -53,7 +53,7 @@ internal sealed record DemoSettings
     /// </summary>
     public required TimeSpan Converge { get; init; }
 
-    /// <summary>How long a backup waits for a request to be executed before it leaves the view.</summary>
+    /// <summary>How long a backup waits for a request to be executed before it asks for a new view.</summary>
     public TimeSpan ViewTimeout { get; init; } = ReplicaSettings.Default.ViewTimeout;
 
     /// <summary>Whether the tour ends with a hung primary. A tour that is scaled down has no time for that.</summary>

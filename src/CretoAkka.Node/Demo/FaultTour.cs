@@ -16,10 +16,7 @@ namespace CretoAkka.Node.Demo;
 /// <param name="say">Receives a progress message for each step.</param>
 internal sealed class FaultTour(Cluster cluster, DemoSettings settings, Action<string> say)
 {
-    /// <summary>
-    /// The replicas' view timer during a tour. It outlasts the victim's faults, or the victim would leave the view
-    /// alone, and the advice needs the reports of all three backups.
-    /// </summary>
+    /// <summary>The replicas' view timer during a tour. It is long, to show how much sooner advice acts.</summary>
     public static readonly TimeSpan ViewTimeout = TimeSpan.FromSeconds(10);
 
     private readonly ReplicaNode _victim = cluster.Nodes.Single(node => node.Name == Cluster.Victim);
@@ -119,7 +116,6 @@ internal sealed class FaultTour(Cluster cluster, DemoSettings settings, Action<s
         Say(Current.Recovered, "the detour has ended", "the detour has not ended");
     }
 
-    // The view change also brings back a replica that has left the old view alone.
     private async Task HangPrimaryAsync(CancellationToken cancellation)
     {
         var primary = _victim.Spec.Group.PrimaryOf((await HealthAsync()).View);

@@ -18,13 +18,18 @@ public static class Certificates
     /// <summary>
     /// Whether exactly Q - 1 distinct backups of the view signed PREPAREs for this sequence number and batch.
     /// </summary>
-    public static bool IsValid(PreparedProof proof, ReplicaGroup group, IVerifier verifier)
+    /// <param name="proof">The proof.</param>
+    /// <param name="group">The replica group.</param>
+    /// <param name="verifier">Knows the keys of the replicas.</param>
+    /// <param name="known">A valid proof, whose signatures need no second check if it says the same.</param>
+    public static bool IsValid(PreparedProof proof, ReplicaGroup group, IVerifier verifier, PreparedProof? known = null)
     {
         if (proof.Prepares.Count != group.Quorum - 1)
             return false;
         var primary = group.IndexOf(group.PrimaryOf(proof.View));
         return proof.Prepares.All(voucher => voucher.Replica != primary) && AreValid(
-            proof.Prepares, group, verifier, signer => new Prepare(signer, proof.View, proof.Sequence, proof.Digest));
+            proof.Prepares, group, verifier, signer => new Prepare(signer, proof.View, proof.Sequence, proof.Digest),
+            known is not null && known with { Prepares = proof.Prepares } == proof ? known.Prepares : []);
     }
 
     /// <summary>
@@ -36,7 +41,8 @@ public static class Certificates
 
     // Vouchers must be in strictly ascending order, which guarantees that the replicas are distinct.
     private static bool AreValid(
-        ValueList<Voucher> vouchers, ReplicaGroup group, IVerifier verifier, Func<string, ProtocolMessage> saidBy)
+        ValueList<Voucher> vouchers, ReplicaGroup group, IVerifier verifier, Func<string, ProtocolMessage> saidBy,
+        ValueList<Voucher> verified = default)
     {
         var last = -1;
         foreach (var voucher in vouchers)
@@ -46,7 +52,7 @@ public static class Certificates
             last = voucher.Replica;
         }
 
-        return vouchers.All(voucher =>
+        return vouchers.Except(verified).All(voucher =>
         {
             var signer = group.Replicas[voucher.Replica];
             return verifier.Verify(signer, MessageCodec.Encode(saidBy(signer)), voucher.Signature.Span);

@@ -28,7 +28,7 @@ public sealed record ReplicaSettings
     public int CheckpointInterval { get; init; } = 64;
 
     /// <summary>
-    /// T: how long a backup waits for a request to be executed before it starts a view change. Doubles with each
+    /// T: how long a backup waits for a request to be executed before it asks for a view change. Doubles with each
     /// consecutive view change. Above zero.
     /// </summary>
     public TimeSpan ViewTimeout { get; init; } = TimeSpan.FromSeconds(1);
@@ -104,7 +104,7 @@ public enum ReplicaMode
 
     /// <summary>
     /// The replica started without its log and could contradict its earlier votes, so it counts as faulty. It sends no
-    /// PRE-PREPARE, PREPARE, COMMIT, VIEW-CHANGE or NEW-VIEW, but it fetches, executes, replies and sends CHECKPOINTs.
+    /// proposal, vote, COMPLAINT, VIEW-CHANGE or NEW-VIEW, but it fetches, executes, replies and sends CHECKPOINTs.
     /// It asks a quorum for their stable checkpoints, and resumes voting once a checkpoint two windows above the
     /// highest answer is stable. That checkpoint covers every slot it may have voted on.
     /// </summary>

@@ -54,6 +54,7 @@ internal static class MessageCodec
         MessageKind.Committed => Committed.Read(sender, ref reader),
         MessageKind.Checkpoint => Checkpoint.Read(sender, ref reader),
         MessageKind.ViewChange => ViewChange.Read(sender, ref reader),
+        MessageKind.Complaint => Complaint.Read(sender, ref reader),
         MessageKind.NewView => NewView.Read(sender, ref reader),
         MessageKind.Stable => Stable.Read(sender, ref reader),
         MessageKind.Recover => Recover.Read(sender, ref reader),

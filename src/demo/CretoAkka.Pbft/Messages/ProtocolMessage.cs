@@ -90,4 +90,7 @@ public enum MessageKind : byte
     StateChunk = 16,
 
     // 17 is reserved.
+
+    /// <summary>A replica asks for a view change, but stays in its view.</summary>
+    Complaint = 18,
 }

@@ -5,7 +5,7 @@ using CretoAkka.Pbft.ViewChanges;
 namespace CretoAkka.Pbft.Replication;
 
 /// <summary>
-/// Decides when to give up on the primary: when a request is not executed in time, or earlier on advice. This also
+/// Decides when to complain about the primary: when a request is not executed in time, or earlier on advice. This also
 /// replaces a primary that is slow but not silent, a fault that no circuit breaker can fix.
 /// </summary>
 internal sealed class PrimaryMonitor(Replica replica)
@@ -18,15 +18,15 @@ internal sealed class PrimaryMonitor(Replica replica)
     // The view whose primary is suspected by advice from outside the protocol; null if there is none.
     private long? _suspectedView;
 
-    // The number of views left on advice since a request was last executed. At most f consecutive primaries can be
-    // faulty, so after f such views only the timer counts. Wrong advice therefore cannot block progress.
-    private int _leftOnAdvice;
+    // The number of complaints on advice since a request was last executed. At most f consecutive primaries can be
+    // faulty, so after f such complaints only the timer counts. Wrong advice therefore cannot block progress.
+    private int _complaintsOnAdvice;
 
     public TimeSpan Timeout => _timer.Timeout;
 
-    // Advice only shortens a running timer. It causes no view change unless we are waiting for the primary.
+    // Advice only shortens a running timer. It causes no complaint unless we are waiting for the primary.
     private bool IsAdvisedToLeave =>
-        _timer.IsRunning && _suspectedView == replica.View && _leftOnAdvice < replica.Group.MaxFaulty;
+        _timer.IsRunning && _suspectedView == replica.View && _complaintsOnAdvice < replica.Group.MaxFaulty;
 
     public void OnAdvice(ReplicaInput.PrimarySuspected advice, TimeSpan now)
     {
@@ -40,7 +40,7 @@ internal sealed class PrimaryMonitor(Replica replica)
     public void OnTimer(TimeSpan now)
     {
         var hasExpired = _timer.HasExpired(now);
-        if (replica.Mode != ReplicaMode.Voting || !(hasExpired || IsAdvisedToLeave))
+        if (replica.Mode != ReplicaMode.Voting || replica.Views.HasComplained || !(hasExpired || IsAdvisedToLeave))
             return;
         // A correct replica is ahead of us, so we are lagging and the primary is not at fault.
         if (replica.InView && replica.ExecutedElsewhere > replica.Executed)
@@ -49,8 +49,8 @@ internal sealed class PrimaryMonitor(Replica replica)
                 _timer.Start(now);
             return;
         }
-        _leftOnAdvice += hasExpired ? 0 : 1;
-        replica.Views.MoveTo(replica.View + 1);
+        _complaintsOnAdvice += hasExpired ? 0 : 1;
+        replica.Views.Complain();
     }
 
     // Within a view, a backup times one request at a time, each with the full timeout. During a view change, the timer
@@ -75,7 +75,7 @@ internal sealed class PrimaryMonitor(Replica replica)
         var before = _timer.Timeout;
         _timer.Reset(viewsSince: Math.Max(0, replica.View - view));
         if (replica.InView && view == replica.View)
-            _leftOnAdvice = 0;
+            _complaintsOnAdvice = 0;
         else if (_timer.Timeout < before)
             StopTimer(); // UpdateTimer starts it again, with the shorter time.
     }

@@ -18,9 +18,10 @@ namespace CretoAkka.Pbft.Replication;
 /// without gaps, and each client timestamp is executed only once.
 /// </para>
 /// <para>
-/// If requests are not executed in time, a quorum of VIEW-CHANGEs replaces the primary. Every replica derives from them
-/// the batches that the new view must propose again. A checkpoint is taken every K sequence numbers. The log before a
-/// stable checkpoint is discarded; a replica that still needs it uses state transfer.
+/// If requests are not executed in time, the backups complain. After f + 1 complaints, a quorum of VIEW-CHANGEs
+/// replaces the primary. Every replica derives from them the batches that the new view must propose again. A checkpoint
+/// is taken every K sequence numbers. The log before a stable checkpoint is discarded; a replica that still needs it
+/// uses state transfer.
 /// </para>
 /// <para>
 /// Any message may be lost: STATUS reports what a replica is missing, and its peers resend it. The cheapest checks come
@@ -61,7 +62,7 @@ public sealed class Replica
         Recovery = new(this, _outbox);
         var context = new ReplicaContext(Id, Self, group, settings, verifier);
         Fetcher = new(context, Log, Execution, _outbox);
-        Reproposals = new(context, Log, Views, (slot, batch) => AcceptAsBackup(slot, batch, null), _outbox);
+        Reproposals = new(context, Log, Views, Fetcher, (slot, batch) => AcceptAsBackup(slot, batch, null), _outbox);
         _server = new(context, Log, Checkpoints, Reproposals, Views, _outbox);
         if (settings.Mode == ReplicaMode.Recovering)
             Recovery.BeginRecovery(target: null);
@@ -104,7 +105,7 @@ public sealed class Replica
     public int PendingRequests => Requests.Pending.Count;
 
     /// <summary>
-    /// How long the replica waits before it starts a view change: T, doubled for each view change since the last view
+    /// How long the replica waits before it asks for a new view: T, doubled for each view change since the last view
     /// that committed a request. There is no cap.
     /// </summary>
     public TimeSpan ViewTimeout => Monitor.Timeout;
@@ -259,6 +260,9 @@ public sealed class Replica
                 break;
             case Recover recover:
                 Recovery.OnRecover(signed, recover, sender);
+                break;
+            case Complaint complaint:
+                Views.OnComplaint(signed, complaint, sender);
                 break;
             case ViewChange change:
                 Views.OnViewChange(signed, change, sender);

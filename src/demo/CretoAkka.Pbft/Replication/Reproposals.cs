@@ -8,12 +8,17 @@ namespace CretoAkka.Pbft.Replication;
 /// batches that it lacks.
 /// </summary>
 internal sealed class Reproposals(
-    ReplicaContext replica, SlotLog log, ViewChanger views, Action<Slot, Batch> acceptAsBackup, Outbox outbox)
+    ReplicaContext replica, SlotLog log, ViewChanger views, SlotFetcher fetcher, Action<Slot, Batch> acceptAsBackup,
+    Outbox outbox)
 {
     private Dictionary<Digest, Batch> _batches = [];
     private int _batchSource;
 
     public NewViewPlan Plan { get; private set; } = NewViewPlan.First;
+
+    // We do not vote again for the slots that we and f + 1 others have executed. Those votes would delay the new view's
+    // first request, and a replica that lacks such a slot can fetch it.
+    private long Settled => Math.Max(log.Stable, Math.Min(log.Executed, fetcher.ExecutedElsewhere));
 
     // A slot drops an unprepared batch in a new view, but the plan may need it: others may have prepared it.
     public void UsePlan(NewViewPlan plan)
@@ -34,7 +39,7 @@ internal sealed class Reproposals(
         if (!views.InView)
             return;
         var last = Math.Min(Plan.Last, log.Last);
-        for (var sequence = Math.Max(Plan.Stable.Sequence, log.Stable) + 1; sequence <= last; sequence++)
+        for (var sequence = Math.Max(Plan.Stable.Sequence, Settled) + 1; sequence <= last; sequence++)
         {
             var slot = log.Open(sequence);
             if (slot.Batch is null && Plan.For(sequence) is { } digest && Known(digest) is { } batch)
@@ -52,8 +57,9 @@ internal sealed class Reproposals(
     private Batch? Known(Digest digest) => _batches.GetValueOrDefault(digest) ?? FindBatch(digest);
 
     // The NEW-VIEW assigns no batches above the plan's last sequence number.
-    private ValueList<Digest> MissingBatches() => views.InView && Plan.Last > log.Stable
+    private ValueList<Digest> MissingBatches() => views.InView && Plan.Last > Settled
         ? [.. log.InOrder.Where(slot => slot is { Batch: null, Fixed: not null, IsDecided: false })
+            .Where(slot => slot.Sequence > Settled)
             .Select(slot => slot.Fixed!.Value).Distinct().Take(MessageLimits.Digests)]
         : [];
 

@@ -6,12 +6,14 @@ using CretoAkka.Pbft.ViewChanges;
 namespace CretoAkka.Pbft.Replication;
 
 /// <summary>
-/// Holds the current view, and runs the view change. A replica leaves its view when it gives up on the primary, or when
-/// f + 1 others have left. It enters the next view with a NEW-VIEW that rests on a quorum of VIEW-CHANGEs.
+/// Holds the current view, and runs the view change. A replica leaves its view only when f + 1 replicas ask for that,
+/// because it can never vote in that view again, and the others would go on without it. It enters the next view with a
+/// NEW-VIEW that rests on a quorum of VIEW-CHANGEs.
 /// </summary>
 internal sealed class ViewChanger(Replica replica, Outbox outbox)
 {
     private readonly ViewChangeBook _changes = new(replica.Group, replica.Self);
+    private readonly ViewRequests _requests = new(replica.Group);
     private readonly NewViewCandidate?[] _candidates = new NewViewCandidate?[replica.Group.Size];
     private SignedMessage? _newView;
     private IReadOnlyList<SignedMessage> _opened = [];
@@ -19,6 +21,8 @@ internal sealed class ViewChanger(Replica replica, Outbox outbox)
     public long View { get; private set; }
 
     public bool InView { get; private set; } = true;
+
+    public bool HasComplained => _requests.ViewOf(replica.Self) > View;
 
     public bool HasQuorumFor(long view) => _changes.HasQuorumFor(view);
 
@@ -31,16 +35,43 @@ internal sealed class ViewChanger(Replica replica, Outbox outbox)
     public IEnumerable<SignedMessage> ViewLackedBy(Status status)
     {
         if (status.View > View || (status.View == View && status.InView))
-            yield break;
-        if (InView && _newView is not null)
-            yield return _newView;
-        else if (!InView && replica.Mode == ReplicaMode.Voting && _changes.Of(replica.Self) is { } own)
-            yield return own;
+            return [];
+        if (InView)
+            return _newView is null ? [] : [_newView];
+        if (replica.Mode != ReplicaMode.Voting || _changes.Of(replica.Self) is not { } own)
+            return [];
+        // The peer also gets our reasons to leave, because a faulty replica may have complained only to us.
+        var reasons = _requests.Beyond(status.View)
+            .Where(request => status.View < View && request.Signer != replica.Id && request.Signer != status.Sender);
+        return [own, .. reasons.Take(replica.Group.MaxFaulty)];
     }
 
     // Leaving a view.
 
-    public void MoveTo(long view)
+    public void Complain()
+    {
+        var complaint = outbox.Sign(new Complaint(replica.Id, View + 1));
+        _requests.Add(replica.Self, View + 1, complaint);
+        outbox.Broadcast(complaint);
+        JoinOrOpen();
+    }
+
+    public void OnComplaint(SignedMessage signed, Complaint complaint, int sender)
+    {
+        if (complaint.View <= View)
+            outbox.Reject(signed, RejectReason.StaleView);
+        else if (complaint.View <= _requests.ViewOf(sender))
+            outbox.Reject(signed, RejectReason.Duplicate);
+        else if (!signed.IsValid(replica.Verifier))
+            outbox.Reject(signed, RejectReason.BadSignature);
+        else
+        {
+            _requests.Add(sender, complaint.View, signed);
+            JoinOrOpen();
+        }
+    }
+
+    private void MoveTo(long view)
     {
         LeaveFor(view);
         replica.Monitor.DoubleTimeout();
@@ -92,7 +123,8 @@ internal sealed class ViewChanger(Replica replica, Outbox outbox)
         var contradicts = earlier?.Message is ViewChange other && other.View == change.View && !signed.Equals(earlier);
         if (contradicts)
             outbox.RejectEquivocation(signed, earlier!);
-        if (!ViewChangeRules.IsProven(change, replica.Group, replica.Marks, replica.Verifier))
+        if (!ViewChangeRules.IsProven(
+                change, replica.Group, replica.Marks, replica.Verifier, number => replica.Log.Find(number)?.Prepared))
         {
             outbox.Reject(signed, RejectReason.InvalidCertificate, authenticated: true);
             if (awaiting is not null)
@@ -102,6 +134,7 @@ internal sealed class ViewChanger(Replica replica, Outbox outbox)
 
         if (!contradicts)
             _changes.Add(sender, signed);
+        _requests.Add(sender, change.View, signed);
         replica.Checkpoints.Learn(change.Stable);
         if (awaiting is not null)
         {
@@ -119,24 +152,27 @@ internal sealed class ViewChanger(Replica replica, Outbox outbox)
         outbox.Reject(candidate.Signed, RejectReason.InvalidNewView, authenticated: true);
     }
 
-    // If f + 1 others are in later views, at least one of them is correct, so it is safe to join the lowest of those
-    // views. A replica that is far behind may join several views in turn.
+    // A replica that is far behind may join several views in turn.
     private void JoinOrOpen()
     {
         if (replica.Mode != ReplicaMode.Voting)
             return;
-        if (_changes.ViewToJoin(View) is { } view)
+        if (_requests.ViewToJoin(View) is { } view)
             MoveTo(view);
         else if (!InView && replica.IsPrimary && _changes.QuorumFor(View) is { } quorum)
             OpenView(quorum);
     }
 
-    // Resends the same VIEW-CHANGE until the view starts. A replica that missed it may need it to start the view.
+    // Resends our COMPLAINT until we leave the view, and our VIEW-CHANGE until the next view starts. A replica that
+    // missed them may need them.
     public void RepeatViewChange()
     {
-        if (!InView && replica.Mode == ReplicaMode.Voting
-            && _changes.Of(replica.Self) is { Message: ViewChange { View: var view } } own && view == View)
+        if (replica.Mode != ReplicaMode.Voting)
+            return;
+        if (!InView && _changes.Of(replica.Self) is { Message: ViewChange { View: var view } } own && view == View)
             outbox.Broadcast(own);
+        if (HasComplained)
+            outbox.Broadcast(_requests.Of(replica.Self)!);
     }
 
     // Entering a view.

@@ -13,8 +13,8 @@ namespace CretoAkka.Pbft.Sending;
 /// <item>PRE-PREPARE, PREPARE and COMMIT are superseded by the same kind for the same sequence number in a later view.
 /// Replicas in the later view reject the old vote, and the others get the NEW-VIEW first. One kind never supersedes
 /// another: a COMMIT cannot stand in for a PREPARE.</item>
-/// <item>VIEW-CHANGE and NEW-VIEW are superseded by the same signer's message for a higher view, because only each
-/// sender's highest view counts.</item>
+/// <item>COMPLAINT, VIEW-CHANGE and NEW-VIEW are superseded by the same signer's message for a higher view, because
+/// only each sender's highest view counts.</item>
 /// <item>CHECKPOINT is never superseded, because each checkpoint needs its own quorum. The watermark makes it obsolete
 /// once a later checkpoint is stable.</item>
 /// <item>A stable checkpoint's certificate is superseded by that of a later checkpoint. Answers to a recovering replica
@@ -28,7 +28,7 @@ public sealed class SendingLabels
     /// <summary>The lane for PRE-PREPARE, PREPARE and COMMIT. The instance is the sequence number.</summary>
     public const string Slots = "slot";
 
-    /// <summary>The lane for VIEW-CHANGE and NEW-VIEW. The instance is the view.</summary>
+    /// <summary>The lane for COMPLAINT, VIEW-CHANGE and NEW-VIEW. The instance is the view.</summary>
     public const string Views = "view";
 
     /// <summary>The lane for CHECKPOINT. The instance is the sequence number.</summary>
@@ -46,6 +46,7 @@ public sealed class SendingLabels
             Lane = Slots,
             Instance = vote.Sequence,
         },
+        Complaint complaint => OfView(complaint, complaint.View),
         ViewChange change => OfView(change, change.View),
         NewView opened => OfView(opened, opened.View),
         Checkpoint vote => new()

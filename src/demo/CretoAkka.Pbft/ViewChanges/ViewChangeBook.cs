@@ -22,17 +22,6 @@ internal sealed class ViewChangeBook(ReplicaGroup group, int self)
         Enumerable.Range(0, group.Size).Count(replica => ViewOf(replica) >= view) >= group.Quorum;
 
     /// <summary>
-    /// If f + 1 others, and thus a correct replica, have moved beyond our view, returns the lowest of their views.
-    /// Otherwise returns null.
-    /// </summary>
-    public long? ViewToJoin(long own)
-    {
-        var higher = Enumerable.Range(0, group.Size).Where(replica => replica != self).Select(ViewOf)
-            .Where(view => view > own).ToList();
-        return higher.Count > group.MaxFaulty ? higher.Min() : null;
-    }
-
-    /// <summary>
     /// A quorum of VIEW-CHANGEs for exactly this view: our own and the first others in group order. Null if there is no
     /// such quorum.
     /// </summary>
@@ -60,11 +49,13 @@ internal static class ViewChangeRules
     /// Whether a VIEW-CHANGE has valid certificates for its checkpoint and for all its prepared slots, which must lie
     /// between its watermarks. Does not verify the signature of the message itself.
     /// </summary>
-    public static bool IsProven(ViewChange change, ReplicaGroup group, Watermarks marks, IVerifier verifier) =>
+    public static bool IsProven(
+        ViewChange change, ReplicaGroup group, Watermarks marks, IVerifier verifier,
+        Func<long, PreparedProof?> ownProofOf) =>
         marks.IsStableAt(change.Stable.Sequence)
         && change.Prepared.All(proof => proof.Sequence <= change.Stable.Sequence + marks.Window)
         && Certificates.IsValid(change.Stable, group, verifier)
-        && change.Prepared.All(proof => Certificates.IsValid(proof, group, verifier));
+        && change.Prepared.All(proof => Certificates.IsValid(proof, group, verifier, ownProofOf(proof.Sequence)));
 
     /// <summary>Whether a NEW-VIEW names exactly a quorum of different members of the group.</summary>
     public static bool HasQuorum(NewView message, ReplicaGroup group) =>

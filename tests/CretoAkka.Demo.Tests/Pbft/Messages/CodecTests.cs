@@ -69,7 +69,7 @@ public class CodecTests
 
     [Theory]
     [InlineData(0)]
-    [InlineData(18)]
+    [InlineData(17)]
     [InlineData(255)]
     public void Another_kind_is_refused(byte kind) =>
         Assert.Equal(DecodeError.UnknownKind, Refusal(Envelope(Body((MessageKind)kind))));

@@ -25,6 +25,7 @@ public class GoldenBytesTests
         { nameof(NewView), "0B" + "016E" + Two + "0001" + "03" + Empty },
         { nameof(Stable), "0C" + "016E" + Two + One + Empty + Vouchers },
         { nameof(Recover), "0D" + "016E" + Two },
+        { nameof(Complaint), "12" + "016E" + Two },
         { nameof(FetchByDigest), "0E" + "016E" + "0001" + Empty },
         { nameof(FetchedBatch), "0F" + "016E" + "0000" },
         { nameof(StateChunk), "10" + "016E" + "0002" + "0102" },
@@ -40,6 +41,7 @@ public class GoldenBytesTests
         nameof(NewView) => new NewView("n", 2, [new(3, OfNothing)]),
         nameof(Stable) => new Stable("n", 2, new(1, OfNothing, Signatures)),
         nameof(Recover) => new Recover("n", 2),
+        nameof(Complaint) => new Complaint("n", 2),
         nameof(FetchByDigest) => new FetchByDigest("n", [OfNothing]),
         nameof(FetchedBatch) => new FetchedBatch("n", Batch.Null),
         nameof(StateChunk) => new StateChunk("n", Bytes.Of([1, 2])),
@@ -61,6 +63,7 @@ public class GoldenBytesTests
     [InlineData(nameof(ViewChange), 73, One, DecodeError.NotCanonical)]
     [InlineData(nameof(NewView), 4, "0000000000000000", DecodeError.OutOfBounds)]
     [InlineData(nameof(Recover), 4, "0000000000000000", DecodeError.OutOfBounds)]
+    [InlineData(nameof(Complaint), 4, "0000000000000000", DecodeError.OutOfBounds)]
     [InlineData(nameof(FetchByDigest), 4, "0041", DecodeError.OutOfBounds)]
     [InlineData(nameof(StateChunk), 4, "4001", DecodeError.OutOfBounds)]
     [InlineData(nameof(Status), 12, "02", DecodeError.OutOfBounds)]

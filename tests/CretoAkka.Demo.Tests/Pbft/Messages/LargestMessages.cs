@@ -30,6 +30,7 @@ internal static class LargestMessages
         MessageKind.Checkpoint => [Sign(new Checkpoint(Signer.Id, 1, Any))],
         MessageKind.Stable => [Sign(new Stable(Signer.Id, 1, Proof(MessageLimits.Replicas)))],
         MessageKind.Recover => [Sign(new Recover(Signer.Id, 1))],
+        MessageKind.Complaint => [Sign(new Complaint(Signer.Id, 1))],
         MessageKind.ViewChange => [LargestViewChange()],
         MessageKind.NewView => [Sign(new NewView(Signer.Id, 1, Votes()))],
         MessageKind.FetchByDigest =>

@@ -74,6 +74,9 @@ internal static class MessageGen
     private static readonly Gen<ProtocolMessage> Recover =
         Gen.Select(Id, Number, (id, n) => (ProtocolMessage)new Recover(id, Math.Max(1, n)));
 
+    private static readonly Gen<ProtocolMessage> Complaint =
+        Gen.Select(Id, Number, (id, n) => (ProtocolMessage)new Complaint(id, Math.Max(1, n)));
+
     private static readonly Gen<ProtocolMessage> ViewChange = Gen.Select(
         Id, Gen.Long[1, 1000], StableProof, Gen.Int[1, 3].Array[0, 30], Digest, FewVouchers,
         (id, view, stable, steps, digest, vouchers) =>
@@ -101,7 +104,7 @@ internal static class MessageGen
     public static readonly Gen<ProtocolMessage> Any =
         Gen.OneOf(
             Request, PrePrepare, Prepare, Commit, Reply, Status, Fetch, Committed, Checkpoint, Stable, Recover,
-            ViewChange, NewView, FetchByDigest, FetchedBatch, StateChunk);
+            Complaint, ViewChange, NewView, FetchByDigest, FetchedBatch, StateChunk);
 
     public static readonly Gen<SignedMessage> Signed = Any.Select(Sign);
 

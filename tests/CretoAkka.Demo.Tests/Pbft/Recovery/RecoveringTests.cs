@@ -31,7 +31,9 @@ public sealed class RecoveringTests : IDisposable
     {
         _bench.Deliver(_bench.Put("a", "1"));
         _bench.Deliver(_bench.ViewChange("node-1", 1), _bench.ViewChange("node-4", 1));
-        Assert.DoesNotContain(MessageKind.ViewChange, _bench.Wait(TimeSpan.FromSeconds(10)).Broadcasts());
+        Assert.DoesNotContain(
+            _bench.Wait(TimeSpan.FromSeconds(10)).Broadcasts(),
+            kind => kind is MessageKind.ViewChange or MessageKind.Complaint);
     }
 
     [Fact]

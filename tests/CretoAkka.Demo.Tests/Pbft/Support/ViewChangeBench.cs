@@ -14,6 +14,9 @@ internal static class ViewChangeBench
         new(view, sequence, request.ComputeDigest(), bench.Vouchers(
             (backups.Length > 0 ? backups : Backups(view)).Select(b => bench.Prepare(b, sequence, request, view))));
 
+    public static SignedMessage Complaint(this Bench bench, string replica, long view) =>
+        bench.Say(new Complaint(replica, view));
+
     public static SignedMessage ViewChange(
         this Bench bench, string replica, long view, params PreparedProof[] prepared) =>
         bench.ViewChangeFrom(replica, view, StableProof.Beginning, prepared);

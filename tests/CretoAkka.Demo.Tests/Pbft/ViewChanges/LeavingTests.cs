@@ -5,26 +5,80 @@ using CretoAkka.Pbft.Tests.Support;
 
 namespace CretoAkka.Pbft.Tests.ViewChanges;
 
-/// <summary>When a replica starts a view change. It is node-3 of four, with a view timeout of 1 s.</summary>
+/// <summary>When a replica complains or leaves its view. It is node-3 of four, with a view timeout of 1 s.</summary>
 public sealed class LeavingTests : IDisposable
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     private readonly Bench _bench = new("node-3");
+    private readonly HashSet<long> _asked = [];
 
     public void Dispose() => _bench.Dispose();
 
-    private IEnumerable<long> Left(TimeSpan time) =>
-        _bench.Wait(time).OfType<ReplicaOutput.ViewChangeStarted>().Select(v => v.View);
+    private List<long> Asked(TimeSpan time) => ComplaintsIn(_bench.Wait(time));
+
+    // Leaves out the repetitions of earlier complaints.
+    private List<long> ComplaintsIn(IEnumerable<ReplicaOutput> outputs) =>
+    [
+        .. outputs.OfType<ReplicaOutput.Broadcast>().Select(b => b.Message.Message).OfType<Complaint>()
+            .Select(complaint => complaint.View).Where(_asked.Add),
+    ];
 
     [Fact]
     public void A_backup_starts_its_timer_for_a_request_that_it_knows_of_and_that_does_not_execute()
     {
         _bench.Tick();
         _bench.Deliver(_bench.Put("a", "1"));
-        Assert.Empty(Left(0.9 * Second));
-        Assert.Equal([1], Left(0.2 * Second));
+        Assert.Empty(Asked(0.9 * Second));
+        Assert.Equal([1], Asked(0.2 * Second));
+    }
+
+    [Fact]
+    public void A_backup_that_complains_alone_keeps_voting_in_its_view()
+    {
+        var request = _bench.Put("a", "1");
+        _bench.Deliver(request);
+        Assert.Equal([1], Asked(30 * Second));
+
+        var outputs = _bench.Deliver(_bench.PrePrepare(1, request), _bench.Prepare("node-2", 1, request));
+
+        Assert.Equal([MessageKind.Prepare, MessageKind.Commit], outputs.Broadcasts());
+        Assert.Equal((0, true, Second), (_bench.Replica.View, _bench.Replica.InView, _bench.Replica.ViewTimeout));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_backup_that_has_complained_leaves_its_view_when_one_more_replica_asks(bool hasLeft)
+    {
+        _bench.Deliver(_bench.Put("a", "1"));
+        Assert.Equal([1], Asked(2 * Second));
+
+        var outputs = _bench.Deliver(hasLeft ? _bench.ViewChange("node-4", 1) : _bench.Complaint("node-4", 1));
+
+        Assert.Equal(1, outputs.First<ViewChange>().View);
         Assert.Equal((1, false), (_bench.Replica.View, _bench.Replica.InView));
+        Assert.DoesNotContain(MessageKind.Complaint, _bench.Wait(30 * Second).Broadcasts());
+    }
+
+    [Fact]
+    public void Only_valid_complaints_of_different_replicas_count()
+    {
+        Assert.Empty(_bench.Deliver(_bench.Complaint("node-4", 1), _bench.Complaint("node-4", 7)));
+        _bench.Refuses(_bench.Complaint("node-4", 7), RejectReason.Duplicate);
+        _bench.Refuses(_bench.Forge(new Complaint("node-2", 1)), RejectReason.BadSignature, verifications: 1);
+        Assert.Equal(0, _bench.Replica.View);
+
+        Assert.Equal(1, _bench.Deliver(_bench.Complaint("node-2", 1)).First<ViewChange>().View);
+        _bench.Refuses(_bench.Complaint("node-1", 1), RejectReason.StaleView);
+    }
+
+    [Fact]
+    public void A_complaint_is_repeated_in_case_it_was_lost()
+    {
+        _bench.Deliver(_bench.Put("a", "1"));
+        Assert.Equal([1], Asked(1.2 * Second));
+        Assert.Contains(MessageKind.Complaint, _bench.Wait(Second).Broadcasts());
     }
 
     [Fact]
@@ -32,11 +86,11 @@ public sealed class LeavingTests : IDisposable
     {
         _bench.Tick();
         _bench.Deliver(_bench.PrePrepare(1, _bench.Put("a", "1")));
-        Assert.Equal([1], Left(1.1 * Second));
+        Assert.Equal([1], Asked(1.1 * Second));
     }
 
     [Fact]
-    public void Without_a_request_nobody_gives_a_primary_up() => Assert.Empty(Left(60 * Second));
+    public void Without_a_request_nobody_gives_a_primary_up() => Assert.Empty(Asked(60 * Second));
 
     [Fact]
     public void A_request_that_executes_stops_the_timer_and_the_next_one_gets_its_own_time()
@@ -48,8 +102,8 @@ public sealed class LeavingTests : IDisposable
         _bench.Deliver(
             _bench.PrePrepare(1, first), _bench.Prepare("node-2", 1, first),
             _bench.Commit("node-1", 1, first), _bench.Commit("node-2", 1, first));
-        Assert.Empty(Left(0.8 * Second));
-        Assert.Equal([1], Left(0.4 * Second));
+        Assert.Empty(Asked(0.8 * Second));
+        Assert.Equal([1], Asked(0.4 * Second));
     }
 
     [Fact]
@@ -59,47 +113,49 @@ public sealed class LeavingTests : IDisposable
         _bench.Deliver(_bench.Put("a", "starved"));
         for (var i = 1; i <= 3; i++)
         {
-            Assert.Empty(Left(0.3 * Second));
+            Assert.Empty(Asked(0.3 * Second));
             var other = _bench.Put("a", "served", i, "client-2");
             _bench.Deliver(
                 _bench.PrePrepare(i, other), _bench.Prepare("node-2", i, other),
                 _bench.Commit("node-1", i, other), _bench.Commit("node-2", i, other));
         }
 
-        Assert.Equal([1], Left(0.3 * Second));
+        Assert.Equal([1], Asked(0.3 * Second));
     }
 
     [Fact]
     public void The_next_views_timer_starts_only_once_a_quorum_has_moved_to_that_view_or_further()
     {
         _bench.Deliver(_bench.Put("a", "1"));
-        Assert.Equal([1], Left(30 * Second));
+        Assert.Equal([1], Asked(30 * Second));
 
         _bench.Deliver(_bench.ViewChange("node-1", 1));
-        Assert.Empty(Left(30 * Second));
+        Assert.Empty(Asked(30 * Second));
         _bench.Deliver(_bench.ViewChange("node-4", 1));
-        Assert.Empty(Left(1.9 * Second));
-        Assert.Equal([2], Left(0.2 * Second));
+        Assert.Empty(Asked(1.9 * Second));
+        Assert.Equal([2], Asked(0.2 * Second));
     }
 
     [Fact]
     public void The_view_timer_doubles_at_each_further_view_and_is_never_capped()
     {
         _bench.Deliver(_bench.Put("a", "1"));
-        Assert.Equal([1], Left(1.2 * Second));
-        for (var left = 1; left <= 12; left++)
+        Assert.Equal([1], Asked(1.2 * Second));
+        // The other replicas pass over the views in which this replica would be the primary.
+        var views = Enumerable.Range(1, 16).Where(view => _bench.Group.PrimaryOf(view) != _bench.Self);
+        var timeout = Second;
+        foreach (var view in views)
         {
-            Assert.Equal(Second * Math.Pow(2, left), _bench.Replica.ViewTimeout);
-            var view = _bench.Replica.View;
-            _bench.Deliver(_bench.ViewChange("node-1", view), _bench.ViewChange("node-4", view));
-            _bench.Now += _bench.Replica.ViewTimeout - (0.1 * Second);
-            Assert.Empty(_bench.Step(ReplicaInput.Tick.Instance).OfType<ReplicaOutput.ViewChangeStarted>());
-            // Follow the other replicas past any view in which this replica would be the primary.
-            if (_bench.Group.PrimaryOf(view + 1) == _bench.Self)
-                _bench.Deliver(_bench.ViewChange("node-1", view + 2), _bench.ViewChange("node-4", view + 2));
-            else
-                Assert.Equal([view + 1], Left(0.2 * Second));
+            var moves = _bench.Deliver(_bench.ViewChange("node-1", view), _bench.ViewChange("node-4", view))
+                .OfType<ReplicaOutput.ViewChangeStarted>().Count();
+            timeout *= Math.Pow(2, moves);
+            Assert.Equal((view, timeout), (_bench.Replica.View, _bench.Replica.ViewTimeout));
+            _bench.Now += timeout - (0.1 * Second);
+            Assert.Empty(ComplaintsIn(_bench.Step(ReplicaInput.Tick.Instance)));
+            Assert.Equal([view + 1], Asked(0.2 * Second));
         }
+
+        Assert.Equal(Second * Math.Pow(2, 16), timeout);
     }
 
     [Fact]
@@ -108,7 +164,7 @@ public sealed class LeavingTests : IDisposable
         _bench.Deliver(_bench.Put("a", "1"));
         Assert.Equal([1], Advise(0, isSuspected: true));
         Assert.Empty(Advise(0, isSuspected: true));
-        Assert.Empty(Left(30 * Second));
+        Assert.Empty(Asked(30 * Second));
     }
 
     [Fact]
@@ -118,21 +174,21 @@ public sealed class LeavingTests : IDisposable
         Assert.Equal([1], Advise(0, isSuspected: true));
         _bench.Deliver(_bench.ViewChange("node-1", 1), _bench.ViewChange("node-4", 1));
         Assert.Empty(Advise(1, isSuspected: true));
-        Assert.Empty(Left(1.9 * Second));
-        Assert.Equal([2], Left(0.2 * Second));
+        Assert.Empty(Asked(1.9 * Second));
+        Assert.Equal([2], Asked(0.2 * Second));
     }
 
     [Fact]
     public void A_suspected_primary_is_given_up_when_the_next_request_comes_unless_it_is_trusted_again()
     {
         Assert.Empty(Advise(0, isSuspected: true));
-        Assert.Empty(Left(30 * Second));
+        Assert.Empty(Asked(30 * Second));
         Assert.Empty(Advise(0, isSuspected: false));
         _bench.Deliver(_bench.Put("a", "1"));
-        Assert.Empty(Left(0.9 * Second));
+        Assert.Empty(Asked(0.9 * Second));
 
         Assert.Empty(Advise(1, isSuspected: true));
-        Assert.Equal([1], Left(0.2 * Second));
+        Assert.Equal([1], Asked(0.2 * Second));
     }
 
     [Fact]
@@ -142,9 +198,8 @@ public sealed class LeavingTests : IDisposable
         Assert.Empty(Advise(0, isSuspected: true));
     }
 
-    private IEnumerable<long> Advise(long view, bool isSuspected) => _bench
-        .Step(new ReplicaInput.PrimarySuspected(view, isSuspected))
-        .OfType<ReplicaOutput.ViewChangeStarted>().Select(v => v.View);
+    private List<long> Advise(long view, bool isSuspected) =>
+        ComplaintsIn(_bench.Step(new ReplicaInput.PrimarySuspected(view, isSuspected)));
 
     [Theory]
     [InlineData(1, 0, 32)]
@@ -166,7 +221,7 @@ public sealed class LeavingTests : IDisposable
         _bench.Deliver(_bench.Committed("node-2", new(committedIn, 1, new([request]), _bench.Vouchers(commits))));
 
         Assert.Equal((1, seconds * Second), (_bench.Replica.Executed, _bench.Replica.ViewTimeout));
-        Assert.Equal([6], Left((seconds + 0.1) * Second));
+        Assert.Equal([6], Asked((seconds + 0.1) * Second));
     }
 
     [Fact]
@@ -213,7 +268,7 @@ public sealed class LeavingTests : IDisposable
     public void A_replica_that_is_late_does_not_blame_the_primary()
     {
         _bench.Deliver(_bench.Put("a", "1"), _bench.Status("node-1", 3), _bench.Status("node-4", 3));
-        Assert.Empty(Left(10 * Second));
+        Assert.Empty(Asked(10 * Second));
     }
 
     [Fact]
@@ -221,7 +276,7 @@ public sealed class LeavingTests : IDisposable
     {
         var request = _bench.Put("a", "1");
         _bench.Deliver(_bench.PrePrepare(7, request), _bench.Prepare("node-2", 7, request));
-        var change = _bench.Wait(1.2 * Second).First<ViewChange>();
+        var change = _bench.Deliver(_bench.Complaint("node-2", 1), _bench.Complaint("node-4", 1)).First<ViewChange>();
         var proof = Assert.Single(change.Prepared);
         Assert.Equal((0, 7, request.ComputeDigest()), (proof.View, proof.Sequence, proof.Digest));
         Assert.True(Certificates.IsValid(proof, _bench.Group, _bench.Verifier));

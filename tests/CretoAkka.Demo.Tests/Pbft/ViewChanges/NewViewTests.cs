@@ -208,13 +208,52 @@ public sealed class NewViewTests : IDisposable
         _bench.Deliver(_bench.Commit("node-4", 1, request, view: 1)).IsRejected(RejectReason.NotInView);
     }
 
+    [Theory]
+    [InlineData(0, new long[] { 1, 2 })]
+    [InlineData(1, new long[] { 2 })]
+    [InlineData(9, new long[0])]
+    public void A_new_view_votes_again_only_for_slots_that_too_few_have_executed(long elsewhere, long[] voted)
+    {
+        SignedMessage[] requests = [_bench.Put("a", "1"), _bench.Put("a", "2", timestamp: 2)];
+        foreach (var (i, request) in requests.Index())
+            _bench.Deliver(
+                _bench.PrePrepare(i + 1, request), _bench.Prepare("node-2", i + 1, request),
+                _bench.Commit("node-1", i + 1, request), _bench.Commit("node-2", i + 1, request));
+        _bench.Deliver(_bench.Status("node-2", 9), _bench.Status("node-4", elsewhere));
+        PreparedProof[] proofs = [_bench.Prepared(1, requests[0]), _bench.Prepared(2, requests[1])];
+        SignedMessage[] changes =
+            [_bench.ViewChange("node-1", 1), _bench.ViewChange("node-2", 1, proofs), _bench.ViewChange("node-4", 1)];
+
+        var outputs = _bench.Deliver([.. changes, _bench.NewView(1, changes)]).Concat(_bench.Tick()).ToList();
+
+        Assert.Equal((1, true, 2), (_bench.Replica.View, _bench.Replica.InView, _bench.Replica.Executed));
+        var prepares = outputs.OfType<ReplicaOutput.Broadcast>().Where(b => b.Kind == MessageKind.Prepare);
+        Assert.Equal(voted, prepares.Select(b => b.Sequence));
+        Assert.Empty(outputs.Sent<FetchByDigest>("node-1").Concat(outputs.Sent<FetchByDigest>("node-2")));
+    }
+
+    [Fact]
+    public void A_signature_that_is_known_for_one_batch_proves_no_other()
+    {
+        var (request, other) = (_bench.Put("a", "1"), _bench.Put("a", "2"));
+        _bench.Deliver(_bench.PrePrepare(1, request), _bench.Prepare("node-2", 1, request));
+        var (proof, calls) = (_bench.Prepared(1, request), _bench.Verifier.Calls);
+
+        _bench.Deliver(_bench.ViewChange("node-1", 1, proof));
+        Assert.Equal(calls + 1, _bench.Verifier.Calls);
+
+        var lie = _bench.ViewChange("node-4", 1, proof with { Digest = other.ComputeDigest() });
+        _bench.Deliver(lie).IsRejected(RejectReason.InvalidCertificate);
+    }
+
     [Fact]
     public void A_peer_in_an_older_view_is_sent_the_view_change_or_the_new_view()
     {
         var changes = Changes(_bench);
         _bench.Deliver(changes[0], changes[2]);
         var left = _bench.Deliver(_bench.Status("node-4", 0)).Sent<ViewChange>("node-4");
-        Assert.Equal(1, Assert.Single(left).View);
+        // It also gets the requests of f others, without which it would not follow.
+        Assert.Equal([("node-3", 1), ("node-1", 1)], left.Select(change => (change.Sender, change.View)));
 
         _bench.Deliver(changes[1], _bench.NewView(1, changes));
         Assert.Single(_bench.Deliver(_bench.Status("node-4", 0)).Sent<NewView>("node-4"));

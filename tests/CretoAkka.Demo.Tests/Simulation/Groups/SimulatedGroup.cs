@@ -99,11 +99,14 @@ internal sealed class SimulatedGroup
     }
 
     /// <summary>
-    /// Asserts that all replicas reach the same state, and that the clients saw a linearizable history.
+    /// Asserts that all replicas reach the same state and view, and that the clients saw a linearizable history.
     /// </summary>
     public void AssertConverges(TimeSpan? limit = null)
     {
-        RunUntil(() => Replicas.All(replica => replica.Executed == Ledger.Last), limit ?? TimeSpan.FromSeconds(30));
+        RunUntil(
+            () => Replicas.All(replica => replica.Executed == Ledger.Last && replica.InView)
+                && Replicas.DistinctBy(replica => replica.View).Count() == 1,
+            limit ?? TimeSpan.FromSeconds(30));
         Assert.Single(Replicas.Select(replica => (replica.StateDigest(), replica.HistoryDigest)).Distinct());
         _simulator.CheckHistory();
     }

@@ -1,4 +1,6 @@
 using CretoAkka.Pbft.Messages;
+using CretoAkka.Pbft.Replication;
+using CretoAkka.Simulation.Engine;
 using static CretoAkka.Simulation.Tests.Groups.SimulatedGroup;
 
 namespace CretoAkka.Simulation.Tests.Groups;
@@ -49,6 +51,7 @@ public sealed class ViewChangeTests
     }
 
     [Theory]
+    [InlineData(MessageKind.Complaint)]
     [InlineData(MessageKind.ViewChange)]
     [InlineData(MessageKind.NewView)]
     [InlineData(MessageKind.PrePrepare)]
@@ -67,6 +70,44 @@ public sealed class ViewChangeTests
         };
         group.Perform(3);
         group.AssertConverges();
+    }
+
+    [Theory]
+    [InlineData(4)]
+    [InlineData(7)]
+    public void After_each_backup_has_been_cut_off_in_turn_all_replicas_vote_in_the_same_view(int n)
+    {
+        var group = new SimulatedGroup(Settings(n));
+        foreach (var node in group.Nodes.Reverse())
+        {
+            MakeComplain(group, node.Id);
+            group.Perform(3);
+            group.AssertConverges();
+        }
+    }
+
+    [Fact]
+    public void A_complaint_that_reaches_only_one_replica_moves_all_replicas_or_none()
+    {
+        var group = new SimulatedGroup(Settings());
+        MakeComplain(group, "node-3");
+        var lie = SignedMessage.Sign(new Complaint("node-4", 1), new FastSigner("node-4"));
+        group["node-4"].Stop();
+        group.Steps["node-3"] = (replica, input, now) =>
+            [.. replica.Step(new ReplicaInput.Receive(lie), now), .. replica.Step(input, now)];
+
+        group.RunFor(TimeSpan.FromSeconds(5));
+
+        Assert.All(group.Replicas, r => Assert.Equal((1, true), (r.View, r.InView)));
+    }
+
+    // The replica hears of requests, but of nothing else, until its view timer has expired.
+    private static void MakeComplain(SimulatedGroup group, string id)
+    {
+        group.Lost = (_, to, message) => to == id && message is not (Request or PrePrepare);
+        group.Perform(1);
+        group.RunFor(TimeSpan.FromSeconds(20));
+        group.Lost = (_, _, _) => false;
     }
 
     [Fact]
