@@ -76,6 +76,7 @@ internal sealed class ReplicaActor : ReceiveActor, IWithTimers
     protected override void PreStart()
     {
         _ledger.Started(_replica.Id);
+        WarmUp.Start();
         Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, TickInterval);
         Context.System.EventStream.Subscribe(Self, typeof(CircuitProtocol.PeerRecovered));
         Context.System.EventStream.Subscribe(Self, typeof(CircuitProtocol.MessageRefused));
