@@ -12,6 +12,8 @@ namespace CretoAkka.Node.Demo;
 /// <param name="say">Receives a progress message for each action.</param>
 internal sealed class FaultPanel(Cluster cluster, Action<string> say) : IDisposable
 {
+    private static readonly TimeSpan TimeToCatch = TimeSpan.FromSeconds(3);
+
     private readonly SemaphoreSlim _one = new(1);
     private readonly ReplicaNode _victim = cluster.Nodes.Single(node => node.Name == Cluster.Victim);
     private bool _isOver;
@@ -96,8 +98,15 @@ internal sealed class FaultPanel(Cluster cluster, Action<string> say) : IDisposa
         if (_victim.System is null)
             throw new InvalidOperationException($"{_victim.Name} does not run.");
         await Lie.TellAsync(cluster, _victim);
-        return $"{_victim.Name} lies: it sends every node two different votes for one sequence number";
+        var lie = $"{_victim.Name} lies: it sends every node two different votes for one sequence number";
+        return await Poll.HoldsAsync(() => Task.FromResult(IsVictimCaught()), TimeToCatch, CancellationToken.None)
+            ? lie
+            : $"{lie}. No node has quarantined it, because the votes did not arrive within their view. "
+                + "Resume the nodes that hang, and try again";
     }
+
+    private bool IsVictimCaught() =>
+        cluster.Observers.Any(node => node.System?.Circuits.GetQuorum().Charged.Contains(_victim.Name) == true);
 }
 
 /// <summary>Makes node-4 equivocate, which gives its peers proof that it is faulty.</summary>

@@ -121,7 +121,8 @@ internal sealed class NodeSystem : IAsyncDisposable
     }
 
     /// <summary>
-    /// Simulates a Byzantine replica: signs and broadcasts two conflicting votes for one sequence number.
+    /// Simulates a Byzantine replica: signs and broadcasts two conflicting votes for one sequence number. They are
+    /// COMMITs, because a primary's PREPAREs are ignored.
     /// </summary>
     /// <param name="view">The view of the votes.</param>
     /// <param name="sequence">The sequence number of the votes.</param>
@@ -130,7 +131,7 @@ internal sealed class NodeSystem : IAsyncDisposable
         var signer = _spec.Keys.SignerOf(_spec.Name);
         foreach (var digest in new[] { Digest.Of("one"u8), Digest.Of("another"u8) })
         {
-            var vote = SignedMessage.Sign(new Prepare(_spec.Name, view, sequence, digest), signer);
+            var vote = SignedMessage.Sign(new Commit(_spec.Name, view, sequence, digest), signer);
             _links.Broadcast(new ProtocolFrame(vote.Encoded.Span.ToArray()), MessageTraits.Default);
         }
     }
