@@ -124,13 +124,13 @@ groups:
             {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} tolerates not one faulty member more
           runbook_url: '{{ with $externalLabels.runbook }}{{ . }}{{ else }}docs/runbook.md{{ end }}#quorumatrisk'
 
-      # An increase is extrapolated: three openings may count as 3.2.
+      # An increase is extrapolated: three openings may count as 3.2. A node that was itself cut off is no witness.
       - alert: CircuitFlapping
         expr: |
           max by (job, namespace, peer_id) (
             round(peer:circuit_breaker_opened:increase15m)
               unless ignoring (from, to) peer:circuit_breaker_client:last15m
-              unless on (job, namespace, instance) circuit_breaker_local_isolation == 1) > 3
+              unless on (job, namespace, instance) max_over_time(circuit_breaker_local_isolation[15m]) == 1) > 3
         labels:
           severity: warning
         annotations:

@@ -374,6 +374,18 @@ tests:
               summary: "node-2 was cut off 5 times in a quarter of an hour"
               runbook_url: docs/runbook.md#circuitflapping
 
+  - name: CircuitFlapping does not fire for the openings of a node that was itself cut off
+    interval: 1m
+    input_series:
+      - series: 'circuit_breaker_transitions_total{job="circuits", instance="node-1", peer_id="node-2", from="closed", to="open"}'
+        values: '0 0 1 1 2 2 3 3 4 4 4 4 4 4 4 4'
+      - series: 'circuit_breaker_local_isolation{job="circuits", instance="node-1"}'
+        values: '0 0 0 0 0 0 1 0 1 0 0 0 0 0 0 0'
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: CircuitFlapping
+        exp_alerts: []
+
   - name: CircuitFlapping does not fire at the third opening
     interval: 1m
     input_series:

@@ -82,6 +82,7 @@ public sealed partial class RulesTests
     private static IEnumerable<string> Known() =>
         PeerCatalogue.All.Select(m => m.Name).Concat(NodeCatalogue.All.Select(m => m.Name))
             .Concat(["circuit_breaker_latency", "circuit_breaker_latency_bucket"])
+            .Append("circuit_breaker_quorum_ask_duration_seconds_bucket")
             .Concat(OpenTelemetryTests.Ratios)
             .Concat(RecordLine().Matches(Read("rules.yml")).Select(m => m.Groups["name"].Value));
 

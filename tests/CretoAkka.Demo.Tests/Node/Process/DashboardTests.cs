@@ -1,4 +1,8 @@
 using System.Text.Json;
+using CretoAkka.Prometheus;
+using CretoAkka.Quorums;
+using CretoAkka.TestSupport.Dashboard;
+using Prometheus;
 
 namespace CretoAkka.Node.Tests.Process;
 
@@ -72,6 +76,35 @@ public sealed class DashboardTests
             $"{query} shows {string.Join(", ", groups)}", Limit);
     }
 
+    [PrometheusFact]
+    public async Task The_panels_of_groups_and_quorum_calls_show_a_lost_group_and_its_failing_calls()
+    {
+        using var network = new Testing.VirtualNetwork { Hocon = "creto.quorum.fault-model = crash" };
+        var (node, registry) = (network.Start("node-1"), new CollectorRegistry());
+        using var metrics = PrometheusCircuitMetrics.Create(registry, node.Circuits.Settings.Metrics);
+        node.Circuits.ExportTo(metrics);
+        node.Circuits.SetGroup("shard", ["node-1", "node-2"]);
+        node.Circuits.ForceOpen("node-2", overrideBudget: true);
+        await using var host = await DashboardHost.StartAsync(
+            system: node.System, map: app => app.MapMetrics("/metrics", registry));
+        await using var server = new PrometheusServer(host.Url.Port);
+        await server.ReadyAsync();
+
+        var queries = Panels().Where(IsOfGroups).SelectMany(QueriesOf).ToList();
+        Assert.Equal(3, queries.Count);
+        foreach (var query in queries)
+            await Await.ThatAsync(() => CallAndFindAsync($"({Filled(query)}) > 0"), $"{query} shows something", Limit);
+        Assert.Equal("lost", Assert.Single(await server.SeriesAsync($"({Filled(queries[0])}) > 0"))["state"]);
+
+        async Task<bool> CallAndFindAsync(string query)
+        {
+            var call = node.Circuits.AskQuorum<string>("read", new() { Among = ["node-2"], Timeout = Seconds(1) });
+            network.Pass(Seconds(2));
+            await Assert.ThrowsAsync<NoQuorumException>(async () => await call);
+            return await server.CountAsync(query) > 0;
+        }
+    }
+
     [Fact]
     public void Every_panel_has_a_number_a_meaning_and_queries()
     {
@@ -92,10 +125,14 @@ public sealed class DashboardTests
 
     // A healthy demo has no anomalies, so these queries include the series that are zero.
     private static IEnumerable<(string Panel, string Query)> Queries() =>
-        from panel in Panels().Where(IsChart)
+        from panel in Panels().Where(panel => IsChart(panel) && !IsOfGroups(panel))
         from query in QueriesOf(panel)
         let title = panel.GetProperty("title").GetString()!
         select (title, title == Anomalies ? query.Replace(" > 0", " >= 0", StringComparison.Ordinal) : query);
+
+    // The demo has neither groups nor quorum calls.
+    private static bool IsOfGroups(JsonElement panel) =>
+        panel.GetProperty("title").GetString() is "Groups by state" or "Quorum calls" or "Quorum calls p99";
 
     private static IEnumerable<string> QueriesOf(JsonElement panel) =>
         panel.GetProperty("targets").EnumerateArray().Select(target => target.GetProperty("expr").GetString()!);
