@@ -33,6 +33,9 @@ jobs:
       - uses: actions/setup-dotnet@v4
         with:
           dotnet-version: 11.0.x
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
       - if: github.event_name == 'push' || github.event_name == 'pull_request'
         run: .ci/run
         timeout-minutes: 60

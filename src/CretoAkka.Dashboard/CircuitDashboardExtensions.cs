@@ -25,7 +25,8 @@ public static class CircuitDashboardExtensions
     /// <remarks>
     /// <para>
     /// A reader needs a token, unless you add <c>RequireAuthorization</c> or <c>AllowAnonymous</c>. When the host has
-    /// started, it logs a link with a token that only reads. <c>creto.dashboard.token</c> works too.
+    /// started, it logs a link with a token that only reads. <c>creto.dashboard.token</c> works too. A client sends
+    /// the token in the header <c>Creto-Token</c>, or as a bearer token. The host's fallback policy does not apply.
     /// </para>
     /// <para>
     /// The API has <c>GET /api/circuits</c> (the state as JSON) and <c>GET /api/circuits/stream</c> (server-sent
@@ -42,7 +43,7 @@ public static class CircuitDashboardExtensions
     /// <c>why</c>, <c>failedProbes</c> and <c>runbook</c>. <c>lately</c> covers the last minute. <c>silentFor</c> has
     /// the seconds since the last answer of a peer that has stopped answering. <c>undelivered</c> is the sum of
     /// <c>queued</c> and <c>outstanding</c>, and <c>via</c> names the carrier of a detour. The node's
-    /// <c>notReady</c> names a failing health check of the host that has the tag <c>ready</c>.
+    /// <c>notReady</c> names a failing health check of the host that has the tag <c>ready</c>, with its description.
     /// </para>
     /// </remarks>
     /// <example>
@@ -73,11 +74,12 @@ public static class CircuitDashboardExtensions
         configure?.Invoke(options);
         var views = new CircuitViews(options, options.Circuits ?? (() => CircuitsOf(services)), time);
         var group = routes.MapGroup("");
+        ((IEndpointConventionBuilder)group).Finally(PageAccess.ReplaceFallbackPolicy);
         var page = PageEndpoints.Map(group, path, hasOwnApi: earlierPages > 0);
         if (services.GetService<IHostApplicationLifetime>() is { } lifetime)
         {
             lifetime.ApplicationStarted.Register(() => views.Main.Source.Find());
-            lifetime.ApplicationStarted.Register(() => PageAccess.LogLink(services, page, views.Main.Source.Settings));
+            lifetime.ApplicationStarted.Register(() => PageLink.Log(services, page, views.Main.Source.Settings));
             lifetime.ApplicationStopping.Register(views.Dispose); // Open streams would delay the shutdown.
         }
 

@@ -66,7 +66,7 @@ public sealed class DashboardOptions
     /// </summary>
     public bool? AllowControl { get; set; }
 
-    /// <summary>The bearer token that a control request must carry. Keep it secret. Key <c>token</c>.</summary>
+    /// <summary>The token that a control request must carry. Keep it secret. Key <c>token</c>.</summary>
     public string? Token { get; set; }
 
     /// <summary>

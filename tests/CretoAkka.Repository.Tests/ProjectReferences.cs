@@ -40,7 +40,7 @@ internal static class ProjectReferences
         ["HostedNode"] = ["CretoAkka.Hosting"],
         ["OwnConnections"] = ["CretoAkka"],
         ["RaftNode"] = ["CretoAkka.Http"],
-        ["Register"] = ["CretoAkka"],
+        ["Register"] = ["CretoAkka.Dashboard"],
     };
 
     private static readonly string[] Pure = ["CretoAkka.Core", "CretoAkka.Pbft"];

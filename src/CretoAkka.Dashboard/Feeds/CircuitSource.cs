@@ -73,7 +73,7 @@ internal sealed class CircuitSource(
             Headline = Explanations.Headline(found.Self.Value, quorum, groups, peers),
             Groups = GroupsJson.Of(groups),
             SeemsCutOff = !quorum.IsQuorumReached && found.Parts.Members.SeemsCutOff,
-            NotReady = quorum.IsQuorumReached ? options.Readiness?.FindFault() : null,
+            NotReady = options.Readiness?.FindFault(),
             Runbook = runbook,
             Page = options.PagePath,
         };

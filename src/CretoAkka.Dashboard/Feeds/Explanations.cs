@@ -14,17 +14,22 @@ internal static class Explanations
     /// <summary>Returns the one sentence that says whom a node reaches, and who is missing.</summary>
     public static string Headline(string node, QuorumStats quorum, GroupSummary? groups, IReadOnlyList<PeerReport> all)
     {
-        if (groups is not null)
-            return $"{node} {QuorumWords.Describe(groups)}.";
-        if (quorum.Membership is { } members)
-            return $"{node} {QuorumWords.Describe(members, quorum.Reached ?? 0, quorum.Missing)}.";
         var peers = all.Where(peer => !peer.IsClient).ToList(); // Clients come and go.
-        if (peers.Count == 0)
-            return $"{node} has no peers yet.";
-        var missing = peers.Where(peer => peer.Reach != PeerReach.Reached).Select(peer => peer.Peer).ToList();
-        return Invariant($"{node} reaches {peers.Count - missing.Count} of {peers.Count} ")
-            + (peers.Count == 1 ? "peer" : "peers")
-            + $"{QuorumWords.NameMissing(missing)}.";
+        var missing = groups?.Missing ?? (quorum.Membership is null
+            ? [.. peers.Where(peer => peer.Reach != PeerReach.Reached).Select(peer => peer.Peer)]
+            : quorum.Missing);
+        var quarantined = all.Where(peer => peer.Stats.Mode == CircuitMode.Quarantined).Select(peer => peer.Peer)
+            .Intersect(missing).ToList();
+        var reach = (groups, quorum.Membership, peers.Count) switch
+        {
+            ({ } some, _, _) => QuorumWords.Describe(some),
+            (_, { } members, _) => QuorumWords.Describe(members, quorum.Reached ?? 0, missing: []),
+            (_, _, 0) => "has no peers yet",
+            var (_, _, count) =>
+                Invariant($"reaches {count - missing.Count} of {count} {(count == 1 ? "peer" : "peers")}"),
+        };
+        return $"{node} {reach}{QuorumWords.Name([.. missing.Except(quarantined)], "missing")}"
+            + $"{QuorumWords.Name(quarantined, "quarantined")}.";
     }
 
     /// <summary>Returns why an outage began.</summary>

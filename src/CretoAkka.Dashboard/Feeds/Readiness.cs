@@ -38,7 +38,6 @@ internal sealed class Readiness(HealthCheckService checks, TimeProvider time)
         }
     }
 
-    // A check's description may hold an exception's message, so the page gets only the name.
     private async Task<string?> CheckAsync()
     {
         using var limit = new CancellationTokenSource(Timeout, time);
@@ -47,11 +46,23 @@ internal sealed class Readiness(HealthCheckService checks, TimeProvider time)
             var report = await checks.CheckHealthAsync(check => check.Tags.Contains(Tag), limit.Token)
                 .WaitAsync(limit.Token);
             return report.Entries.Where(entry => entry.Value.Status == HealthStatus.Unhealthy)
-                .Select(entry => $"its health check \"{entry.Key}\" fails").FirstOrDefault();
+                .Select(entry => Describe(entry.Key, entry.Value)).FirstOrDefault();
         }
         catch (OperationCanceledException)
         {
             return "its health checks do not answer";
         }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            // The service catches what a check throws, but not what its constructor throws.
+            return $"one of its health checks cannot be created, because of {e.GetType().Name}";
+        }
     }
+
+    // An exception's message may hold secrets, such as a connection string.
+    private static string Describe(string name, HealthReportEntry entry) =>
+        entry.Description is { Length: > 0 } reason
+        && (entry.Exception is null || !reason.Contains(entry.Exception.Message, StringComparison.Ordinal))
+            ? $"its health check \"{name}\" fails: {Printable.Shorten(reason)}"
+            : $"its health check \"{name}\" fails";
 }

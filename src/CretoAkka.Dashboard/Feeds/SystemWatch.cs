@@ -85,10 +85,15 @@ internal sealed class TimelineWatcher : UntypedActor, IWithTimers
     /// <inheritdoc/>
     protected override void OnReceive(object message)
     {
-        if (message is not Tick)
-            _timelines.Record(message);
-        else
+        if (message is Tick)
+        {
             SampleCounters();
+            return;
+        }
+        _timelines.Record(message);
+        if (((message as InstanceEvent)?.Event ?? message) is CircuitProtocol.IsolationRefused
+            or CircuitProtocol.CircuitOpened { Stats.Outage.FailedProbes: 0 })
+            ExcuseIfCutOff((message as InstanceEvent)?.Instance ?? "");
     }
 
     /// <inheritdoc/>
@@ -105,6 +110,16 @@ internal sealed class TimelineWatcher : UntypedActor, IWithTimers
     {
         foreach (var circuits in PeerCircuits.FindAll(Context.System))
             _timelines.Of(circuits.Instance).Sample(circuits.GetPeers());
+    }
+
+    // If none of several peers answers, the fault is probably this node's.
+    private void ExcuseIfCutOff(string instance)
+    {
+        if (PeerCircuits.Find(Context.System, instance) is not { } circuits)
+            return;
+        var others = circuits.Parts.Peers.Gates.Where(gate => gate.Peer.Id != circuits.Self);
+        if (others.All(gate => gate.Reach != PeerReach.Reached) && others.Count(gate => !gate.IsClient) > 1)
+            _timelines.Of(instance).Flapping.Excuse();
     }
 
     private sealed record Tick : IPossiblyHarmful, INoSerializationVerificationNeeded;

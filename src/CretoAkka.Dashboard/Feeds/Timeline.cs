@@ -55,6 +55,8 @@ internal sealed class Timeline(TimeProvider time)
             _evidence[evidence.Peer] = evidence.Kind;
         if (message is CircuitProtocol.CircuitOpened opened)
             Flapping.Record(opened);
+        if (message is CircuitProtocol.CircuitClosed closed)
+            Flapping.Record(closed);
         if (Entries.Of(message) is not { } entry)
             return;
         if (OutageOf(message) is { } outage)

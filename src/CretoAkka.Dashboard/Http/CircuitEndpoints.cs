@@ -4,7 +4,9 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using CretoAkka.Dashboard.Feeds;
 using CretoAkka.Dashboard.Json;
+using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Cors.Infrastructure;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 
@@ -32,14 +34,21 @@ internal sealed class CircuitEndpoints
         var endpoints = new CircuitEndpoints(views);
         routes.MapGet(Path, endpoints.WriteAsync);
         routes.MapGet($"{Path}/stream", endpoints.StreamAsync);
-        routes.MapMethods($"{Path}/stream", [HttpMethods.Options], endpoints.AllowTokenAsync);
+        // The host's UseCors would answer a preflight by its own policy, so routing answers it first. A preflight has
+        // no credentials, and routing refuses to run an endpoint that asks for other middleware.
+        routes.MapMethods($"{Path}/stream", [HttpMethods.Options], endpoints.AllowTokenAsync).ShortCircuit()
+            .Finally(endpoint =>
+            {
+                foreach (var need in endpoint.Metadata.Where(one => one is IAuthorizeData or ICorsMetadata).ToList())
+                    endpoint.Metadata.Remove(need);
+            });
     }
 
     // A browser asks before it sends a token to another node.
     private Task AllowTokenAsync(HttpContext context)
     {
         Responses.SetCorsHeaders(context, (RequestedInstance.Of(context, _views) ?? _views.Main).Source.Settings);
-        context.Response.Headers.AccessControlAllowHeaders = "Authorization";
+        context.Response.Headers.AccessControlAllowHeaders = $"Authorization, {Tokens.Header}";
         context.Response.StatusCode = StatusCodes.Status204NoContent;
         return Task.CompletedTask;
     }

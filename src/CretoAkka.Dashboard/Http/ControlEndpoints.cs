@@ -150,7 +150,7 @@ internal static class ControlGuard
                 "The command comes from the page of another site or node. Use this node's own page.");
         return Tokens.IsIn(context.Request, settings.Token)
             ? null
-            : (StatusCodes.Status401Unauthorized, "The bearer token, creto.dashboard.token, is missing or wrong.");
+            : (StatusCodes.Status401Unauthorized, "The token, creto.dashboard.token, is missing or wrong.");
     }
 
     // A browser always sends the Origin header with a POST. A request without that header does not come from a web

@@ -44,7 +44,7 @@ internal sealed class PageEndpoints
         context.Response.Headers["Referrer-Policy"] = "no-referrer";
         Responses.SetNoStoreHeaders(context);
         context.Response.ContentType = "text/html; charset=utf-8";
-        var page = PageLink(context.Request);
+        var page = RelativeUrl(context.Request);
         return context.Response.WriteAsync(
             PageFiles.Index
                 .Replace("{page}", HtmlEncoder.Default.Encode(page), StringComparison.Ordinal)
@@ -54,7 +54,7 @@ internal sealed class PageEndpoints
 
     // Returns the URL of the page itself, which is the base for the links to its files. The URL is relative, because a
     // proxy may strip a path prefix, so this server may not know the full path that the browser requested.
-    private static string PageLink(HttpRequest request)
+    private static string RelativeUrl(HttpRequest request)
     {
         var path = request.PathBase.Add(request.Path).ToUriComponent();
         var last = path[(path.LastIndexOf('/', StringComparison.Ordinal) + 1)..];

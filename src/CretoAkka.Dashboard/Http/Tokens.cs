@@ -12,6 +12,9 @@ namespace CretoAkka.Dashboard.Http;
 /// </remarks>
 internal static class Tokens
 {
+    /// <summary>The header for a token, where a proxy's password takes <c>Authorization</c>.</summary>
+    public const string Header = "Creto-Token";
+
     private const string Scheme = "Bearer ";
     private const string ReadPrefix = "read-";
     private const int ReadBytes = 16;
@@ -28,13 +31,18 @@ internal static class Tokens
     public static bool OnlyReads(string token) =>
         token.Length == ReadPrefix.Length + (2 * ReadBytes) && token.StartsWith(ReadPrefix, StringComparison.Ordinal);
 
-    /// <summary>Returns whether a request has this bearer token. An empty token matches nothing.</summary>
+    /// <summary>Returns whether a request has this token. An empty token matches nothing.</summary>
     /// <remarks>Hashes have the same length, so the comparison reveals neither the content nor the length.</remarks>
     public static bool IsIn(HttpRequest request, string token) =>
         token.Length > 0
-        && request.Headers.Authorization is [{ } header]
-        && header.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase)
-        && CryptographicOperations.FixedTimeEquals(Hash(header[Scheme.Length..].Trim()), Hash(token));
+        && Find(request.Headers) is { } given
+        && CryptographicOperations.FixedTimeEquals(Hash(given.Trim()), Hash(token));
+
+    private static string? Find(IHeaderDictionary headers) =>
+        headers[Header] is [{ } token] ? token
+        : headers.Authorization is [{ } text] && text.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase)
+            ? text[Scheme.Length..]
+            : null;
 
     private static string Derive(string secret) =>
         ReadPrefix + Convert.ToHexStringLower(Hash(ReadPrefix + secret), 0, ReadBytes);

@@ -33,9 +33,7 @@ internal sealed record NodeJson(
     /// <summary>The sentence that explains <see cref="SeemsCutOff"/>, or null.</summary>
     public string? Advice => SeemsCutOff ? $"{QuorumWords.CutOff}." : null;
 
-    /// <summary>
-    /// Why the host is not ready, or null. Also null without a quorum, which already explains a failing check.
-    /// </summary>
+    /// <summary>Why the host is not ready, or null.</summary>
     public string? NotReady { get; init; }
 
     /// <summary>The location of the runbook for this node.</summary>

@@ -2,7 +2,7 @@
 
 import { byId, el, setClass, setText } from "./dom.js";
 import { byName, plural } from "./format.js";
-import { whyOf, withoutClients, wordOf } from "./circuit.js";
+import { unreadyOf, whyOf, withoutClients, wordOf } from "./circuit.js";
 import { NodeStream } from "./streams.js";
 import { QuorumLine } from "./quorum.js";
 import { flowClass, flowText, Matrix } from "./matrix.js";
@@ -104,10 +104,11 @@ function announce(entries) {
 
 function render() {
   troubles.render(streams, own);
-  quorum.render(verdictOf(streams, troubles.count > 0), own.state?.runbook);
+  const verdict = verdictOf(streams, troubles.count > 0);
+  quorum.render(verdict, own.state?.runbook);
   matrix.render(streams, chosen, own);
   instances.render(own.state);
-  cards.render(chosen, own.state?.runbook);
+  cards.render(chosen, own.state?.runbook, unreadyOf(streams));
   if (isNews) {
     happened = timeline.render(streams);
     acts.render(streams);
@@ -115,13 +116,17 @@ function render() {
   }
   chart.render(chosen);
   renderPanel(own, control);
+  renderTitle(verdict);
   renderWords();
 }
 
-function renderWords() {
-  const open = withoutClients(own.state?.circuits ?? []).filter((c) => c.state !== "Closed").length;
-  const title = own.flow === "live" ? `${open ? `${open} open · ` : ""}${own.name}` : `${own.name} (${own.flow})`;
+function renderTitle({ verdict, tone }) {
+  const name = own.flow === "live" ? own.name : `${own.name} (${own.flow})`;
+  const title = tone === "open" || tone === "half" ? `${verdict} · ${name}` : name;
   if (own.heardAt !== null && document.title !== title) document.title = title;
+}
+
+function renderWords() {
   const whose = chosen === own || !control.isReady ? "" : `; commands to ${chosen.name} need its own page`;
   const flow = chosen.flow === "live" ? "" : `, ${flowText(chosen)}`;
   setText(byId("peers-note"), `as ${chosen.name} sees them${flow}${whose}`);

@@ -35,8 +35,11 @@ export class Cards {
   }
 
   // runbook: that of the page's own node; another may name any address.
-  render(stream, runbook) {
-    const circuits = (stream.state?.circuits ?? []).toSorted(worst);
+  // unready: the reason for each node that is not ready. Its circuit cannot know that.
+  render(stream, runbook, unready) {
+    const withReadiness = (c) => (isTroubled(c) || !unready.has(c.peer) ? c
+      : { ...c, trouble: { alert: "NotReady", cause: "None", why: unready.get(c.peer) } });
+    const circuits = (stream.state?.circuits ?? []).map(withReadiness).sort(worst);
     if (performance.now() - this.touchedAt < STILL) {
       const places = new Map([...this.cards.views.keys()].map((peer, place) => [peer, place]));
       circuits.sort((a, b) => (places.get(a.peer) ?? places.size) - (places.get(b.peer) ?? places.size));

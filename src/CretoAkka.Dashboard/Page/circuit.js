@@ -12,6 +12,7 @@ export const positions = {
   flooding: { word: "Flooding", tone: "suspected" },
   failing: { word: "Failing", tone: "suspected" },
   limited: { word: "Calls refused", tone: "suspected" },
+  notReady: { word: "Not ready", tone: "suspected" },
   notHeard: { word: "No answer yet", tone: "idle" },
   silent: { word: "No answer", tone: "suspected" },
   quarantined: { word: "Quarantined", tone: "open" },
@@ -35,6 +36,7 @@ export function positionOf(circuit) {
   if (circuit.lately?.overLimit) return positions.limited;
   if (circuit.trouble?.alert === "PeerFailing") return positions.failing;
   if (circuit.via) return positions.detoured;
+  if (circuit.trouble?.alert === "NotReady") return positions.notReady;
   if (circuit.reach === "NotHeard") return positions.notHeard;
   return circuit.mode === "ObserveOnly" ? positions.observed : positions.closed;
 }
@@ -44,6 +46,13 @@ export const isReached = (circuit) => circuit.reach === "Reached";
 export const isTroubled = (circuit) => Boolean(circuit.trouble);
 
 export const isCharged = (circuit) => Boolean(circuit.evidence) || circuit.mode === "Quarantined";
+
+// Why a node is not ready, or null. Without a quorum, its check may only repeat the faults of other members.
+export const unreadiness = ({ notReady, quorum }) => (quorum?.reached < quorum?.quorum ? null : notReady ?? null);
+
+// The reason for each live node that is not ready, by name.
+export const unreadyOf = (streams) => new Map(streams.filter((stream) => stream.flow === "live")
+  .map(({ name, state }) => [name, unreadiness(state)]).filter(([, why]) => why));
 
 // Clients come and go, so the headline does not count them.
 export const withoutClients = (circuits) => circuits.filter((circuit) => !circuit.client);

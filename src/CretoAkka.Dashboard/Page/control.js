@@ -1,7 +1,7 @@
 // What an operator may do, with the token. Without control there is not a button on the page.
 
 import { byId, el, keepFocusIn, setHidden } from "./dom.js";
-import { bearer, drop, keep, keepTokenOfLink, tokens } from "./tokens.js";
+import { drop, headersFor, keep, keepTokenOfLink, onlyReads, tokenIn, tokens } from "./tokens.js";
 import { quarantining } from "./trouble.js";
 
 const SHOWN_FOR = 8000;
@@ -11,6 +11,7 @@ const DEADLINE = 5000;
 const PATIENCE = 8000;
 const PATIENCE_FOR_PANEL = 60000;
 const NO_ANSWER = "The node did not answer. The command will not run later; the page will show whether it has run.";
+const ONLY_READS = "This token only reads. For commands, enter the node's creto.dashboard.token.";
 
 export class Control {
   constructor(stream, allStreams, changed) {
@@ -57,7 +58,9 @@ export class Control {
     const input = el("input", { type: "password", autocomplete: "off", "aria-label": label });
     const onsubmit = (e) => {
       e.preventDefault();
-      keep(input.value.trim());
+      const token = tokenIn(input.value);
+      if (shown === "asks" && onlyReads(token)) return say(ONLY_READS);
+      keep(token);
       this.useTokens();
     };
     const form = el("form", { onsubmit }, input, el("button", { type: "submit" }, "Use"));
@@ -77,7 +80,7 @@ export class Control {
       const answer = await fetch(`${stream.base}${path}${stream.query}`, {
         method: "POST",
         headers: {
-          ...bearer(token),
+          ...headersFor(token),
           "Content-Type": "application/json",
           ...(deadline && { "Creto-Deadline": deadline }),
         },

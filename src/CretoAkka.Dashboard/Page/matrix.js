@@ -8,7 +8,7 @@ import { detour, isTroubled, positionOf } from "./circuit.js";
 const MOST_UNKNOWN = 50;
 
 // With more peers a cell is a shape and a colour, with its word to point at, and whoever is in trouble comes first.
-const FEW = 10;
+const FEW = 6;
 
 export class Matrix {
   constructor(root, choose) {
@@ -57,6 +57,7 @@ class Row {
     setText(this.name, stream.name);
     setText(this.flow, flowText(stream));
     setClass(this.flow, `flow ${flowClass(stream)}`);
+    setAttribute(this.flow, "title", stream.state?.notReady ?? null);
     const of = new Map((stream.state?.circuits ?? []).map((c) => [c.peer, c]));
     this.cells.show(peers, (peer) => peer, ({ root, word, more }, peer) => {
       const circuit = of.get(peer);

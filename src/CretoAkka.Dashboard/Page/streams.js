@@ -4,7 +4,7 @@ import { latencies } from "./circuit.js";
 import { eventsOf } from "./events.js";
 import { isKnown, LONGEST_FRAME, read } from "./shape.js";
 import { outageOf } from "./outages.js";
-import { bearer, drop, tokens } from "./tokens.js";
+import { drop, headersFor, remember, tokens } from "./tokens.js";
 
 const RETRY = 2000;
 const REOPEN_AFTER = 10000;
@@ -80,11 +80,12 @@ export class NodeStream {
     const request = (this.request = new AbortController());
     const token = tokens.reading || (this.isOwn ? tokens.commands : "");
     const answer = await fetch(`${this.base}/api/circuits/stream${this.query}`,
-      { headers: bearer(token), cache: "no-store", signal: request.signal }).catch(() => null);
+      { headers: headersFor(token, this.isOwn), cache: "no-store", signal: request.signal }).catch(() => null);
     if (request !== this.request) return;
-    this.refusal = answer?.status >= 400 && answer.status < 500 ? answer.status : null;
-    const isTokenWrong = this.isOwn && this.refusal === 401 && token !== "";
+    const isTokenWrong = this.isOwn && answer?.status === 401 && token !== "";
     if (isTokenWrong) drop(token);
+    if (isTokenWrong && (tokens.reading || tokens.commands)) return this.open();
+    this.refusal = answer?.status >= 400 && answer.status < 500 ? answer.status : null;
     this.changed(this, isTokenWrong ? "wrong token" : "answer", null);
     if (answer?.ok) await this.listen(answer.body);
     request.abort();
@@ -115,7 +116,7 @@ export class NodeStream {
     if (kind === "hello") {
       // Another process counts from 1 again; entries keep the instance that they belong to.
       this.hello = data;
-      if (this.isOwn) tokens.reading = data.token ?? "";
+      if (this.isOwn) remember(data.token ?? "");
     } else if (kind === "entries") {
       data = this.add(data);
     } else {

@@ -11,7 +11,8 @@ const SHOWN = 120;
 export class Timeline {
   constructor(root, empty, read) {
     this.list = new List(root, (line) =>
-      ({ root: line ? row(line, this.nodes) : el("li", { class: "empty" }, empty) }));
+      ({ root: typeof line === "string" ? el("li", { class: "empty" }, line) : row(line, this.nodes) }));
+    this.empty = empty;
     this.read = read;
   }
 
@@ -20,8 +21,9 @@ export class Timeline {
     const each = streams.map(this.read);
     const shown = together(shareOf(each)).sort(later);
     this.nodes = streams.length;
-    this.list.show(shown.length > 0 ? shown : [null],
-      (line) => line && JSON.stringify([line.node, line.instance, line.number, line.observers]));
+    const note = streams.some((stream) => stream.state) ? this.empty : "The node has not been read yet.";
+    this.list.show(shown.length > 0 ? shown : [note], (line) =>
+      (line === note ? note : JSON.stringify([line.node, line.instance, line.number, line.observers])));
     return shown.length;
   }
 }

@@ -1,7 +1,9 @@
 // Who is in trouble, the worst first: since when, where, what it did lately, and what to do.
 import { el, List, setAttribute, setClass, setHidden, setText } from "./dom.js";
 import { blame } from "./blame.js";
-import { detour, isCharged, isReached, lately, positionOf, silence, undelivered, whyOf, worst } from "./circuit.js";
+import {
+  detour, isCharged, isReached, lately, positionOf, positions, silence, undelivered, unreadyOf, whyOf, worst,
+} from "./circuit.js";
 import { plural, time, when } from "./format.js";
 import { Help } from "./help.js";
 
@@ -11,13 +13,14 @@ const MOST_NAMED = 3;
 export class Troubles {
   constructor(root, list, more) {
     this.root = root;
-    this.list = new List(list, () => new Row());
+    this.list = new List(list, (line) => (line.why ? new UnreadyRow() : new Row()));
     this.more = more;
   }
 
   render(streams, own) {
     const running = new Map(streams.filter((s) => s.flow === "live" && s.state.running).map((s) => [s.name, s]));
-    const all = linesOf(running, own.name);
+    const unready = [...unreadyOf(streams)].map(([node, why]) => ({ key: `unready ${node}`, node, why }));
+    const all = [...linesOf(running, own.name), ...unready];
     this.count = all.length;
     setHidden(this.root, all.length === 0);
     this.list.show(all.slice(0, SHOWN), (line) => line.key,
@@ -101,6 +104,21 @@ class Row {
       setText(root, stream.name);
       setAttribute(root, "href", stream.link);
     });
+  }
+}
+
+// A node that is reached, but whose own health check fails.
+class UnreadyRow {
+  who = el("strong", { class: "peer" });
+  why = el("span", { class: "why" });
+  help = new Help();
+  root = el("li", { class: `tone-${positions.notReady.tone}` },
+    el("span", { class: "pill" }, positions.notReady.word), this.who, this.why, this.help.root);
+
+  fill({ node, why }, _running, _nodes, runbook) {
+    setText(this.who, node);
+    setText(this.why, why);
+    this.help.fill(runbook, "NotReady");
   }
 }
 

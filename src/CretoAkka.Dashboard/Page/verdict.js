@@ -1,6 +1,6 @@
 // May the protocol go on? One pure function of all rows decides that.
 
-import { isReached, withoutClients } from "./circuit.js";
+import { isReached, unreadyOf, withoutClients } from "./circuit.js";
 import { byName, time } from "./format.js";
 import { membersOf } from "./members.js";
 
@@ -37,11 +37,11 @@ export function verdictOf(streams, hasTrouble) {
   if (silence && !members) return { verdict: "No connection", tone: "open", sentence: silence };
 
   const { running, instance, groups, advice, headline, circuits } = own.state;
-  const unready = rows.filter((row) => row.isLive && row.state.notReady).slice(0, MOST_NAMED)
-    .map(({ name, state }) => `${name} is not ready: ${state.notReady}.`);
-  const isWell = running && !silence && !hasTrouble && unready.length === 0
+  const isWell = running && !silence && !hasTrouble && unreadyOf(streams).size === 0
     && withoutClients(circuits).every(isReached);
-  const detail = [instance && `This is the instance ${instance}.`, groups?.worst, silence || advice, ...unready];
+  const detail = [
+    instance && `This is the instance ${instance}.`, groups?.worst, lostElsewhere(rows, circuits), silence || advice,
+  ];
   return {
     ...(members ? ofMembers(members, own.state, isWell) : ofOneNode(own.state, isWell)),
     sentence: members && !members.isOwnView ? describe(members) : headline ?? "",
@@ -57,11 +57,10 @@ const atRisk = { verdict: "Quorum at risk", tone: "half", alert: "QuorumAtRisk" 
 const calm = (isWell) =>
   (isWell ? { verdict: "All reached", tone: "closed" } : { verdict: "Needs attention", tone: "half" });
 
-function ofMembers({ total, quorum, weights, available, weight, isOwnView }, own, isWell) {
-  const heaviest = Math.max(...available.map((member) => weights.get(member)));
+function ofMembers({ total, quorum, weight, isAtRisk, isOwnView }, own, isWell) {
   const alert = isOwnView ? own.quorum.alert : null; // The node also knows whether its isolation budget is spent.
   if (weight < quorum) return lost;
-  if (weight < total && (weight - heaviest < quorum || alert)) return atRisk;
+  if (weight < total && (isAtRisk || alert)) return atRisk;
   return { ...calm(isWell && weight === total), alert };
 }
 
@@ -77,9 +76,25 @@ function ofOneNode({ running, groups, circuits }, isWell) {
   return calm(isWell);
 }
 
-function describe({ total, quorum, weight, others: { cutOff, notReady, missing } }) {
-  const faults = [[cutOff, "cut off"], [notReady, "reached, but not ready"], [missing, "missing"]]
-    .filter(([names]) => names).map(([names, fault]) => `${subjectOf(names)} ${fault}. `);
+// A node that this one does not reach may be cut off, and its groups may work without it.
+function lostElsewhere(rows, circuits) {
+  const reached = new Set(circuits.filter(isReached).map((circuit) => circuit.peer));
+  const names = rows.filter((row) => row.isLive && !row.isOwn && row.state.groups?.lost > 0)
+    .map((row) => row.name).filter((name) => reached.has(name));
+  return names.length > 0 && `${subjectOf(names)} in groups without a quorum.`;
+}
+
+const faultWords = {
+  cutOff: "cut off",
+  partlyCutOff: "cut off from some members",
+  quarantined: "quarantined",
+  notReady: "reached, but not ready",
+  missing: "missing",
+};
+
+function describe({ total, quorum, weight, others }) {
+  const faults = Object.entries(faultWords).filter(([fault]) => others[fault])
+    .map(([fault, words]) => `${subjectOf(others[fault])} ${words}. `);
   const outcome = weight < quorum ? "have no quorum" : `${faults.length ? "still " : ""}have a quorum`;
   return `${faults.join("")}The ${faults.length ? "others" : "members"} ${outcome}: `
     + `they are ${weight} of ${total}, and need ${quorum}.`;

@@ -18,7 +18,9 @@ internal sealed class NodeClient(NodeUrl url, TimeSpan? timeout = null) : IDispo
     private readonly TimeSpan _timeout = timeout ?? TimeSpan.FromSeconds(10);
 
     // No overall timeout, because the event stream never ends.
-    private readonly HttpClient _http = new() { Timeout = Timeout.InfiniteTimeSpan };
+    // A redirect would pass the token on to its target.
+    private readonly HttpClient _http =
+        new(new SocketsHttpHandler { AllowAutoRedirect = url.Token is null }) { Timeout = Timeout.InfiniteTimeSpan };
 
     /// <summary>The circuits as JSON.</summary>
     /// <exception cref="OperatorException">The node does not respond, or returns an error.</exception>
@@ -58,12 +60,7 @@ internal sealed class NodeClient(NodeUrl url, TimeSpan? timeout = null) : IDispo
     /// <exception cref="OperatorException">The request failed or was rejected.</exception>
     public async Task<string> ActAsync(PeerAct act, CancellationToken cancellation)
     {
-        var token = url.Token;
-        using var request = new HttpRequestMessage(HttpMethod.Post, url.Act(act.Peer, act.Name));
-        if (token is not null && !AuthenticationHeaderValue.TryParse("Bearer " + token, out _))
-            throw new OperatorException("The token has characters that are not allowed.");
-        if (token is not null)
-            request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
+        using var request = Request(HttpMethod.Post, url.Act(act.Peer, act.Name), url.Token);
         request.Headers.Add("Creto-Deadline", (await DeadlineAsync(cancellation)).ToString("O"));
         request.Content = new StringContent(
             JsonSerializer.Serialize(
@@ -84,10 +81,20 @@ internal sealed class NodeClient(NodeUrl url, TimeSpan? timeout = null) : IDispo
     }
 
     // A node that is only read must not learn a token that commands other nodes.
-    private HttpRequestMessage Get(Uri endpoint) => new(HttpMethod.Get, endpoint)
+    private HttpRequestMessage Get(Uri endpoint) =>
+        Request(HttpMethod.Get, endpoint, url.Token is { } token ? Tokens.ForReading(token) : null);
+
+    private HttpRequestMessage Request(HttpMethod method, Uri endpoint, string? token)
     {
-        Headers = { Authorization = url.Token is { } token ? new("Bearer", Tokens.ForReading(token)) : null },
-    };
+        if (token.AsSpan().ContainsAnyExceptInRange(' ', '~'))
+            throw new OperatorException("The token has characters that are not allowed.");
+        var request = new HttpRequestMessage(method, endpoint);
+        if (token is not null)
+            request.Headers.Add(Tokens.Header, token);
+        if (url.Login is { } login)
+            request.Headers.Authorization = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(login)));
+        return request;
+    }
 
     // A node that hangs must not run the command after this client has given up. Its own clock decides that.
     private async Task<DateTimeOffset> DeadlineAsync(CancellationToken cancellation) =>

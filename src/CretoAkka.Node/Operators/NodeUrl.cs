@@ -14,6 +14,9 @@ internal sealed record NodeUrl(Uri Root, string? Token)
     /// <summary>The instance name. Null selects the instance that the page shows by default.</summary>
     public string? Instance { get; init; }
 
+    /// <summary>The <c>user:password</c> for a proxy that asks for one, or null.</summary>
+    public string? Login { get; init; }
+
     /// <summary>The endpoint for a snapshot of the circuits.</summary>
     public Uri Circuits => Of("/api/circuits");
 
@@ -26,14 +29,15 @@ internal sealed record NodeUrl(Uri Root, string? Token)
         var whole = text.Contains("://", StringComparison.Ordinal) ? text : Scheme + text;
         if (text.StartsWith('-') // A misspelt option.
             || !Uri.TryCreate(whole, UriKind.Absolute, out var url)
-            || url.Scheme is not ("http" or "https")
-            || url.UserInfo.Length > 0)
+            || url.Scheme is not ("http" or "https"))
             return null;
         var token = url.Fragment.StartsWith(TokenMark, StringComparison.Ordinal)
             ? Uri.UnescapeDataString(url.Fragment[TokenMark.Length..])
             : null;
-        return new NodeUrl(new Uri(url.GetLeftPart(UriPartial.Authority)), token is "" ? null : token)
+        var root = new Uri(url.GetComponents(UriComponents.SchemeAndServer, UriFormat.UriEscaped));
+        return new NodeUrl(root, token is "" ? null : token)
         {
+            Login = url.UserInfo is "" ? null : Uri.UnescapeDataString(url.UserInfo),
             Instance = url.Query.TrimStart('?').Split('&')
                 .Where(part => part.StartsWith(InstanceMark, StringComparison.Ordinal))
                 .Select(part => Uri.UnescapeDataString(part[InstanceMark.Length..])).FirstOrDefault(),

@@ -22,7 +22,7 @@ public sealed record DashboardSettings
     public required bool AllowControl { get; init; }
 
     /// <summary>
-    /// The bearer token that a control request must carry, and that also reads the dashboard: 16 to 256 visible ASCII
+    /// The token that a control request must carry, and that also reads the dashboard: 16 to 256 visible ASCII
     /// characters. It may be empty if <see cref="AllowControl"/> is false. Logs, reports and <c>ToString</c> never show
     /// the token. Key <c>token</c>.
     /// </summary>

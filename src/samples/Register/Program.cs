@@ -1,9 +1,8 @@
 // Runs a store with 64 shards on nine processes. This one is node-1: it starts the others, and moves shards while it
-// kills some of them. From the root of the repository:
-//
-//   dotnet run -c Release --project src/samples/Register
+// kills some of them. See README.md.
 
 using System.Diagnostics;
+using System.Security.Cryptography;
 using Akka.Actor;
 using CretoAkka;
 using CretoAkka.Configuration;
@@ -11,7 +10,8 @@ using CretoAkka.Quorums;
 using Register;
 
 PeerId[] names = [.. Enumerable.Range(1, 9).Select(i => (PeerId)$"node-{i}")];
-var system = ActorSystem.Create(args.FirstOrDefault("node-1"), CretoConfiguration.Reference.WithText("""
+var self = args is ["--node", var given] ? given : "node-1";
+var system = ActorSystem.Create(self, CretoConfiguration.Reference.WithText("""
     creto { quorum.fault-model = crash, circuit-breaker.request-timeout = 30s }
     akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = remote }
     akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
@@ -19,22 +19,26 @@ var system = ActorSystem.Create(args.FirstOrDefault("node-1"), CretoConfiguratio
 var circuits = PeerCircuits.Get(system);
 var shards = new ShardMap(circuits, names, count: 64);
 circuits.AddPeer(circuits.Self, system.ActorOf(Props.Create(() => new Replica(shards)), "replica"));
-var address = $"{((ExtendedActorSystem)system).Provider.DefaultAddress}/user/replica";
+await using var page = new LivePage(circuits);
+var pageUrl = await page.StartAsync();
+var address = $"{((ExtendedActorSystem)system).Provider.DefaultAddress}/user/replica,{pageUrl}";
 
-// Each other node prints its address, reads all addresses, and serves until its input ends.
-if (args.Length > 0)
+// Each other node prints its addresses, reads the page's token and all addresses, and serves until its input ends.
+if (self != "node-1")
 {
     Console.WriteLine(address);
-    AddPeers(await Console.In.ReadLineAsync() ?? "");
+    Join(await Console.In.ReadLineAsync() ?? "");
     await Console.In.ReadToEndAsync();
     return;
 }
 
 var others = names[1..].ToDictionary(name => name, Start);
-var addresses = string.Join(' ', others.Values.Select(node => node.StandardOutput.ReadLine()).Prepend(address));
+var token = RandomNumberGenerator.GetHexString(32);
+var setup = string.Join(' ', [token, address, .. others.Values.Select(node => node.StandardOutput.ReadLine())]);
 foreach (var node in others.Values)
-    await node.StandardInput.WriteLineAsync(addresses);
-AddPeers(addresses);
+    await node.StandardInput.WriteLineAsync(setup);
+Join(setup);
+Console.WriteLine($"The live page: {pageUrl}/circuits#token={token}");
 
 var store = new ShardedStore(circuits, shards);
 var keys = Enumerable.Range(0, 200).Select(i => $"key-{i}").ToList();
@@ -63,15 +67,19 @@ catch (NoQuorumException e)
     var lost = circuits.GetGroups().Count(group => !group.IsQuorumReached);
     Console.WriteLine($"Without node-4 too, {lost} groups of node-1 are lost. For shard-7: {e.Message}");
 }
+await PauseAsync();
 
-void AddPeers(string line)
+void Join(string line)
 {
-    foreach (var (name, at) in names.Zip(line.Split(' ')).Where(node => node.First != circuits.Self))
-        circuits.AddPeer(name, at);
+    var words = line.Split(' ');
+    var nodes = words[1..].Select(word => word.Split(',')).ToList();
+    foreach (var (name, at) in names.Zip(nodes).Where(node => node.First != circuits.Self))
+        circuits.AddPeer(name, at[0]);
+    page.Show(nodes.Select(at => at[1]), token: words[0]);
 }
 
 static Process Start(PeerId name) => Process.Start(
-    new ProcessStartInfo("dotnet", [typeof(Replica).Assembly.Location, name.Value])
+    new ProcessStartInfo("dotnet", [typeof(Replica).Assembly.Location, "--node", name.Value])
     {
         UseShellExecute = false,
         RedirectStandardInput = true,
@@ -92,4 +100,13 @@ async Task ReportAsync(string situation)
     Console.WriteLine(
         $"{situation}, node-1 reads {found.Count(isRight => isRight)} of {keys.Count} values. "
         + $"Of its {groups.Count} groups, {groups.Count(group => group.Missing.Count > 0)} miss a member.");
+    await PauseAsync();
+}
+
+async Task PauseAsync()
+{
+    if (!args.Contains("--pause"))
+        return;
+    Console.WriteLine("Press Enter to go on.");
+    await Console.In.ReadLineAsync();
 }

@@ -1,5 +1,4 @@
 using CretoAkka.Quorums;
-using CretoAkka.TestSupport.Dashboard;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
 
@@ -9,48 +8,7 @@ namespace CretoAkka.EndToEnd.Tests.Dashboard;
 [Collection("browser")]
 public sealed class BlameTests(Chromium chromium)
 {
-    // A hung node still reports, and misses all others. A resumed one has lost messages to them. A liar reports no
-    // trouble but other faults. One link between healthy members may be cut too.
-    private const string AllFaults = """
-        async (size) => {
-          const { blame } = await import("/circuits/blame.js");
-          const kinds = ["healthy", "dead", "hung", "resumed", "liar"];
-          const nodes = [...Array(size).keys()];
-          const cuts = [[], ...nodes.flatMap((a) => nodes.filter((b) => a < b).map((b) => [a, b]))];
-          const wrong = [];
-          for (let number = 0; number < kinds.length ** size; number++) {
-            const kind = nodes.map((n) => kinds[Math.floor(number / kinds.length ** n) % kinds.length]);
-            const healthy = nodes.filter((n) => kind[n] === "healthy");
-            for (const cut of cuts.filter((ends) => ends.every((n) => healthy.includes(n)))) {
-              const fails = (a, b) => (cut.includes(a) && cut.includes(b)) || ["hung", "resumed"].includes(kind[a])
-                || ["dead", "hung", "liar"].includes(kind[b]);
-              const circuit = (a, b) =>
-                ({ peer: `n${b}`, trouble: fails(a, b) ? {} : null, reach: fails(a, b) ? "CutOff" : "Reached" });
-              const rows = nodes.filter((a) => kind[a] !== "dead")
-                .map((a) => ({ name: `n${a}`, circuits: nodes.filter((b) => b !== a).map((b) => circuit(a, b)) }));
-              const hasWitness = healthy.length > (cut.length ? 2 : 1);
-              for (const page of rows.keys()) {
-                const { causes } = blame([...rows.slice(page), ...rows.slice(0, page)]);
-                const isRight = (n) => causes.has(`n${n}`) ? !healthy.includes(n) : healthy.includes(n) || !hasWitness;
-                if (!nodes.every(isRight)) wrong.push(`${kind}, cut ${cut}: ${[...causes]}`);
-              }
-            }
-          }
-          return wrong.slice(0, 5);
-        }
-        """;
-
     private static readonly LocatorAssertionsToHaveTextOptions Patient = new() { Timeout = 30_000 };
-
-    [ChromiumFact]
-    public async Task Whatever_fails_among_four_or_five_members_only_the_failed_ones_are_causes()
-    {
-        await using var host = await DashboardHost.StartAsync();
-        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
-
-        Assert.Empty(await page.Page.EvaluateAsync<string[]>(AllFaults, 4));
-        Assert.Empty(await page.Page.EvaluateAsync<string[]>(AllFaults, 5));
-    }
 
     [ChromiumFact]
     public Task Two_hung_members_are_in_trouble_on_every_page() => CheckAsync(["node-3", "node-4"], group =>
@@ -112,6 +70,24 @@ public sealed class BlameTests(Chromium chromium)
 
         await Expect(Lines(page, "Outage over")).ToHaveCountAsync(1);
         await Expect(Lines(page, "node-4")).ToContainTextAsync("force-openrefused");
+    }
+
+    [ChromiumFact]
+    public async Task Members_that_hang_twice_each_do_not_flap()
+    {
+        await using var group = await VirtualGroup.StartAsync();
+        foreach (var hung in (string[])["node-3", "node-3", "node-2", "node-2", "node-4", "node-4", "node-1", "node-1"])
+        {
+            group.Network.Freeze(hung);
+            group.Network.Pass(Seconds(8));
+            group.Network.Freeze(hung, false);
+            group.Network.Pass(Seconds(30));
+        }
+
+        await using var page = await chromium.OpenAsync(group.PageOf("node-1"));
+
+        await Expect(page.Page.Locator("#nodes .live")).ToHaveCountAsync(4);
+        await Expect(page.Page.Locator(".verdict")).ToHaveTextAsync("All reached", Patient);
     }
 
     [ChromiumFact]

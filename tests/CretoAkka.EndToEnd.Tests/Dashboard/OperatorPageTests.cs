@@ -59,7 +59,7 @@ public sealed class OperatorPageTests(Chromium chromium)
         await front.PressAsync("node-2", "Force open");
 
         await front.SaysAsync("node-2", "Forced open");
-        await Expect(first.Page).ToHaveTitleAsync("1 open · node-1", new() { Timeout = 30_000 });
+        await Expect(first.Page).ToHaveTitleAsync("None reached · node-1", new() { Timeout = 30_000 });
     }
 
     [ChromiumFact]
@@ -69,6 +69,7 @@ public sealed class OperatorPageTests(Chromium chromium)
         host.Circuits.AddPeer("node-2");
         await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
         await Expect(page.Page.Locator(".verdict")).ToContainTextAsync("Token needed", Patient);
+        await Expect(page.Page.Locator("#timeline")).ToHaveTextAsync("The node has not been read yet.");
         Assert.DoesNotContain("node-", await page.Page.ContentAsync(), StringComparison.Ordinal);
         await page.Page.Locator("#access input").FillAsync("wrong");
         await page.Page.Keyboard.PressAsync("Enter");
@@ -84,6 +85,28 @@ public sealed class OperatorPageTests(Chromium chromium)
 
         await page.SaysAsync("node-2", "Closed");
         await Expect(page.Page.Locator("#cards button")).ToHaveCountAsync(0);
+    }
+
+    [ChromiumFact]
+    public async Task After_a_pasted_link_a_bookmark_reads_but_runs_no_commands()
+    {
+        await using var host = await DashboardHost.WithControlAsync(map: app => app.MapCircuitDashboard());
+        host.Circuits.AddPeer("node-2");
+        var bookmark = new Uri(host.Url, "/circuits");
+        await using var first = await chromium.OpenAsync(bookmark);
+        await first.Page.Locator("#access input").FillAsync(new Uri(host.Url, WithToken).ToString());
+        await first.Page.Keyboard.PressAsync("Enter");
+        await Expect(first.Page.Locator("#access")).ToContainTextAsync("Commands are allowed.", Patient);
+
+        var tab = await CircuitPage.OpenAsync(first.Page.Context, bookmark);
+
+        await tab.SaysAsync("node-2", "Closed");
+        await Expect(tab.Page.Locator("#timeline")).ToHaveTextAsync("No circuit has changed yet.");
+        await tab.Page.Locator("#access input").FillAsync($"read-{new string('0', 32)}");
+        await tab.Page.Keyboard.PressAsync("Enter");
+        await Expect(tab.Said).ToContainTextAsync("This token only reads.");
+        var stored = await tab.Page.Context.StorageStateAsync();
+        Assert.DoesNotContain(DashboardHost.Token, stored, StringComparison.Ordinal);
     }
 
     [ChromiumFact]

@@ -77,12 +77,14 @@ public sealed class ReplicaPageTests(Chromium chromium) : IAsyncLifetime, IDispo
     }
 
     [ChromiumFact(Also = "nginx")]
-    public async Task Behind_nginx_a_stranger_reads_nothing_and_with_a_token_the_stream_flows_and_commands_run()
+    public async Task Behind_nginx_a_stranger_reads_nothing_and_commands_run_with_a_token_and_a_password()
     {
         var link = await LinkOfAsync(await StartReplicaAsync("replica.http.public-page = off"));
         var location = Pages.FencesIn("text")
             .Single(fence => fence.Text.Contains("proxy_pass", StringComparison.Ordinal)).Text;
-        location = location.Replace(":5000", $":{HttpPort}", StringComparison.Ordinal);
+        await File.WriteAllTextAsync(_folder["users"], "operator:{PLAIN}secret");
+        location = location.Replace(":5000", $":{HttpPort}", StringComparison.Ordinal)
+            .Replace("}", $"auth_basic page; auth_basic_user_file {_folder["users"]}; }}", StringComparison.Ordinal);
         var temporary = ((string[])["client_body", "proxy", "fastcgi", "uwsgi", "scgi"])
             .Select(kind => $"{kind}_temp_path {_folder[kind]};");
         await File.WriteAllTextAsync(_folder["nginx.conf"], $$"""
@@ -102,7 +104,8 @@ public sealed class ReplicaPageTests(Chromium chromium) : IAsyncLifetime, IDispo
         await stranger.Page.GotoAsync($"http://127.0.0.1:{_port + 8}/circuits{link.Fragment}");
         await Expect(stranger.Card("node-2")).ToContainTextAsync("node-2", Patient);
         var url = $"http://127.0.0.1:{_port + 8}/creto/circuits#token={DashboardHost.Token}";
-        await using var page = await chromium.OpenAsync(new Uri(url));
+        await using var page = await chromium.OpenAsync(
+            new Uri(url), new() { HttpCredentials = new() { Username = "operator", Password = "secret" } });
 
         await page.PressAsync("node-2", "Force close");
         await Expect(page.Card("node-2")).ToContainTextAsync("forced closed", Patient);

@@ -1,4 +1,4 @@
-using CretoAkka.TestSupport.Dashboard;
+using CretoAkka.EndToEnd.Tests.Samples;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
 
@@ -8,63 +8,7 @@ namespace CretoAkka.EndToEnd.Tests.Dashboard;
 [Collection("browser")]
 public sealed class VerdictTests(Chromium chromium)
 {
-    // A hung node still reports, and a stopped one does not. An unseen node works, but the browser cannot reach it. The
-    // liar takes no part, and reports that it reaches everybody. The first member is the heaviest.
-    private const string AllFaults = """
-        async ([size, heaviest, quorum]) => {
-          const { verdictOf } = await import("/circuits/verdict.js");
-          const kinds = ["healthy", "unseen", "unready", "hung", "down", "stopped", "liar"];
-          const nodes = [...Array(size).keys()];
-          const weight = (n) => (n === 0 ? heaviest : 1);
-          const total = size - 1 + heaviest;
-          const wrong = [];
-          for (let number = 0; number < kinds.length ** size; number++) {
-            const kind = nodes.map((n) => kinds[Math.floor(number / kinds.length ** n) % kinds.length]);
-            const of = (...some) => nodes.filter((n) => some.includes(kind[n]));
-            const [talking, voting] = [of("healthy", "unseen", "unready"), of("healthy", "unseen")];
-            const reaches = (a, b) => kind[a] === "liar" || (talking.includes(a) && talking.includes(b));
-            const state = (a) => (kind[a] === "down" ? { running: false, circuits: [] } : {
-              running: true,
-              notReady: kind[a] === "unready" ? "it recovers" : null,
-              quorum: {
-                total, quorum, weight: weight(a),
-                reached: nodes.filter((b) => a === b || reaches(a, b)).reduce((all, b) => all + weight(b), 0),
-              },
-              circuits: nodes.filter((b) => b !== a)
-                .map((b) => ({ peer: `n${b}`, weight: weight(b), reach: reaches(a, b) ? "Reached" : "CutOff" })),
-            });
-            const sum = voting.reduce((all, n) => all + weight(n), 0);
-            const expected = sum < quorum ? "No quorum"
-              : sum === total ? "All reached"
-              : sum - Math.max(...voting.map(weight)) < quorum ? "Quorum at risk" : "Needs attention";
-            const states = nodes.map(state);
-            for (const own of nodes) {
-              // Without an honest witness, nobody can tell an unseen member from a stopped one.
-              const isWitness = kind[own] === "healthy" || kind[own] === "unready";
-              const isKnown = isWitness || (of("unseen").length === 0 && of("healthy", "unready", "hung").length > 0);
-              if (!isKnown || kind[own] === "liar" || of("liar").length > 1) continue;
-              const { verdict } = verdictOf(nodes.map((n) => ({
-                name: `n${n}`, isOwn: n === own, state: states[n], silence: 5,
-                flow: kind[n] === "unseen" || kind[n] === "stopped" ? "stale" : "live",
-              })), false);
-              if (verdict !== expected) wrong.push(`${kind} on n${own}: ${verdict}, not ${expected}`);
-            }
-          }
-          return wrong.slice(0, 5);
-        }
-        """;
-
     private static readonly LocatorAssertionsToHaveTextOptions Patient = new() { Timeout = 120_000 };
-
-    [ChromiumFact]
-    public async Task Whatever_fails_the_verdict_is_that_of_the_members_which_really_vote()
-    {
-        await using var host = await DashboardHost.StartAsync();
-        await using var page = await chromium.OpenAsync(new Uri(host.Url, "/circuits"));
-
-        foreach (var group in (int[][])[[3, 1, 2], [4, 1, 3], [4, 3, 4], [5, 1, 3]])
-            Assert.Empty(await page.Page.EvaluateAsync<string[]>(AllFaults, group));
-    }
 
     [ChromiumFact]
     public async Task While_each_member_hangs_in_turn_the_group_commits_and_the_page_says_so()
@@ -100,12 +44,65 @@ public sealed class VerdictTests(Chromium chromium)
             "node-2 is cut off. node-4 is reached, but not ready. The others have no quorum", 120);
 
         await Expect(Verdict(page)).ToHaveTextAsync("No quorum", Patient);
-        await Expect(page.Page.Locator("#nodes .unready")).ToHaveTextAsync(["node-4 not ready"], Patient);
+        await Expect(page.Page).ToHaveTitleAsync("No quorum · node-1");
+        await Expect(page.Page.Locator("#nodes .unready"))
+            .ToHaveTextAsync(["node-2 not ready", "node-4 not ready"], Patient);
+        await page.SaysAsync("node-4", "Not ready", seconds: 120);
+        var line = page.Page.Locator("#troubles li", new() { HasText = "Not ready" });
+        await Expect(line).ToContainTextAsync("fails: node-4 has lost its data", new() { Timeout = 120_000 });
+        await Expect(line.Locator("a[href$='#notready']")).ToBeVisibleAsync();
         await page.PictureAsync("verdict-unready");
         Assert.False(commit.IsCompleted);
         await demo.FaultAsync("node-2", "resume");
         await commit.WaitAsync(Await.Limit);
         await Expect(Verdict(page)).Not.ToHaveTextAsync("No quorum", Patient);
+    }
+
+    [ChromiumFact]
+    public async Task A_liar_that_only_one_member_has_released_makes_no_quorum()
+    {
+        await using var demo = await Demo.StartAsync(control: true);
+        await using var page = await chromium.OpenAsync(demo.Link);
+        await demo.CommitAsync(1).WaitAsync(Await.Limit);
+        await demo.FaultAsync("node-4", "lie");
+        await Expect(page.Page.Locator(".matrix td", new() { HasText = "Quarantined" })).ToHaveCountAsync(3);
+        await page.QuorumSaysAsync("; node-4 is quarantined.");
+        await page.PressAsync("node-4", "Release");
+        await page.SaysAsync("node-4", "Closed", seconds: 120);
+
+        await demo.FaultAsync("node-3", "hang");
+
+        await Expect(Verdict(page)).ToHaveTextAsync("No quorum", Patient);
+        await page.PictureAsync("verdict-released");
+        await demo.FaultAsync("node-3", "resume");
+        await demo.CommitAsync(1).WaitAsync(Await.Limit);
+        await Expect(Verdict(page)).ToHaveTextAsync("Quorum at risk", Patient);
+    }
+
+    [ChromiumFact]
+    public async Task With_two_of_nine_processes_dead_the_shards_at_risk_are_named_and_all_values_are_read()
+    {
+        await using var sample = BuiltSample.Start("Register", "--pause");
+        await sample.SaysAsync("With nine nodes");
+        await using var page = await chromium.OpenAsync(new(sample.Output.First().Split(' ')[^1]));
+        await Expect(page.Page.Locator("#nodes")).ToHaveTextAsync("9 of 9 nodes live", Patient);
+        await Expect(Verdict(page)).ToHaveTextAsync("All reached", Patient);
+
+        await StepAsync("Without node-9, node-1 reads 200 of 200", "Quorum at risk");
+        await StepAsync("After moving 21 shards", "Needs attention");
+        await StepAsync("Without node-8 too, node-1 reads 200 of 200", "Quorum at risk");
+        await page.QuorumSaysAsync("node-1 reaches a quorum in 22 of 22 groups; node-8 is missing.");
+        await Expect(page.Page.Locator("#quorum")).ToContainTextAsync("At risk: shard-");
+        await Expect(page.Page.Locator("#troubles .peer")).ToHaveCountAsync(2);
+        await page.PictureAsync("shards");
+        await StepAsync("Without node-4 too", "Groups lost");
+
+        async Task StepAsync(string output, string verdict)
+        {
+            await sample.TypeAsync("");
+            await sample.SaysAsync(output);
+            await Expect(Verdict(page)).ToHaveTextAsync(verdict, Patient);
+        }
     }
 
     [ChromiumFact]

@@ -20,18 +20,18 @@ internal static class QuorumWords
         var phrase = members.IsLearner
             ? Invariant($"is not a member, and {count}, of which a quorum needs {members.Rule.Quorum}")
             : Invariant($"{count}, and needs {members.Rule.Quorum}");
-        return phrase + NameMissing(missing);
+        return phrase + Name(missing, "missing");
     }
 
-    /// <summary>Returns a phrase such as "reaches a quorum in 18 of 20 groups; b and d are missing".</summary>
+    /// <summary>Returns a phrase such as "reaches a quorum in 18 of 20 groups".</summary>
     public static string Describe(GroupSummary groups) =>
-        $"reaches a quorum in {groups.OfAll(groups.Total - groups.Lost)}{NameMissing(groups.Missing)}";
+        $"reaches a quorum in {groups.OfAll(groups.Total - groups.Lost)}";
 
     /// <summary>Returns a clause such as "; b and d are missing". Further peers are only counted.</summary>
-    public static string NameMissing(IReadOnlyCollection<PeerId> peers) => peers.Count == 0
+    public static string Name(IReadOnlyCollection<PeerId> peers, string state) => peers.Count == 0
         ? ""
         : $"; {Printable.List(peers.Take(MaxNamed).Select(peer => peer.Value), peers.Count)} "
-            + (peers.Count == 1 ? "is missing" : "are missing");
+            + $"{(peers.Count == 1 ? "is" : "are")} {state}";
 
     /// <summary>Returns "members", or "votes" if the members have weights.</summary>
     public static string UnitOf(Membership members) =>

@@ -33,7 +33,6 @@ public sealed class NodeUrlTests
     [InlineData("")]
     [InlineData("http://")]
     [InlineData("ftp://node-1")]
-    [InlineData("http://me:secret@node-1")]
     [InlineData("a b")]
     public void An_invalid_node_url_is_refused(string text) => Assert.Null(NodeUrl.TryParse(text));
 

@@ -9,6 +9,7 @@ using CretoAkka.Quorums;
 using CretoAkka.Replicas.Processes;
 using CretoAkka.TestSupport.Dashboard;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
 
 namespace CretoAkka.Node.Tests.Operators;
 
@@ -254,7 +255,7 @@ public sealed class PeersRunTests
         {
             app.Use((context, next) =>
             {
-                sent = $"{context.Request.Headers.Authorization}".Split(' ')[^1];
+                sent = $"{context.Request.Headers["Creto-Token"]}";
                 return next(context);
             });
             app.MapCircuitDashboard();
@@ -269,6 +270,27 @@ public sealed class PeersRunTests
         Assert.Equal(1, await RunAsync(link, "--force-open", "node-2"));
         Assert.Equal(0, await RunAsync(link, "--force-open", "node-2", "--token", DashboardHost.Token));
         Assert.Contains("Use the link that the node logged", Lines(_error)[0], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_command_passes_a_proxy_that_asks_for_a_password_which_is_never_printed()
+    {
+        await using var host = await DashboardHost.WithControlAsync(map: app =>
+        {
+            var login = $"Basic {Convert.ToBase64String("me:s@cret"u8)}";
+            app.Use((context, next) => context.Request.Headers.Authorization == login
+                ? next(context)
+                : Results.Unauthorized().ExecuteAsync(context));
+            app.MapCircuitDashboard();
+        });
+        host.Circuits.AddPeer("node-2");
+        string[] command = ["--force-open", "node-2", "--token", DashboardHost.Token];
+
+        Assert.Equal(1, await RunAsync($"http://me:no-s%40cret@{host.Url.Authority}", command));
+        Assert.Equal(0, await RunAsync($"http://me:s%40cret@{host.Url.Authority}", command));
+
+        Assert.Equal(CircuitMode.ForcedOpen, host.Circuits.GetStats("node-2").Mode);
+        Assert.DoesNotContain("me:", $"{_output}{_error}", StringComparison.Ordinal);
     }
 
     [Fact]

@@ -9,23 +9,58 @@ namespace CretoAkka.Dashboard.Tests.Feeds;
 /// <summary>The page follows the health checks of its host.</summary>
 public sealed class ReadinessTests
 {
+    private const string Fault = "its health check \"log\" fails: it catches up";
+
     private readonly FakeTimeProvider _time = new();
 
     [Theory]
-    [InlineData("ready", HealthStatus.Unhealthy, "", "its health check \"log\" fails")]
+    [InlineData("ready", HealthStatus.Unhealthy, "", Fault)]
     [InlineData("ready", HealthStatus.Degraded, "", null)]
     [InlineData("live", HealthStatus.Unhealthy, "", null)]
-    [InlineData("ready", HealthStatus.Unhealthy, "creto.quorum.members { node-1 = 1, node-2 = 1 }", null)]
-    public async Task A_node_with_a_quorum_is_not_ready_while_a_check_with_that_tag_is_unhealthy(
+    [InlineData("ready", HealthStatus.Unhealthy, "creto.quorum.members { node-1 = 1, node-2 = 1 }", Fault)]
+    public async Task A_node_is_not_ready_while_a_check_with_that_tag_is_unhealthy(
         string tag, HealthStatus status, string hocon, string? fault)
     {
         await using var host = await DashboardHost.StartAsync(hocon, time: _time, services: services =>
-            services.AddHealthChecks().AddCheck("log", () => new(status, "a secret"), [tag]));
+            services.AddHealthChecks().AddCheck("log", () => new(status, "it catches up"), [tag]));
         host.Circuits.ForceOpen("node-2", overrideBudget: true);
 
         await using var stream = await host.StreamAsync();
 
         Assert.Equal(fault, (await stream.UntilAsync("state")).GetProperty("notReady").GetString());
+    }
+
+    [Theory]
+    [InlineData(null, "its health check \"log\" fails")]
+    [InlineData("Cannot connect: a secret", "its health check \"log\" fails")]
+    [InlineData("it catches up", Fault)]
+    public async Task The_message_of_an_exception_is_never_shown(string? description, string fault)
+    {
+        var error = new IOException("a secret");
+        var readiness = Of(_ => description is null
+            ? throw error
+            : Task.FromResult(HealthCheckResult.Unhealthy(description, error)));
+
+        await readiness.RefreshAsync();
+
+        Assert.Equal(fault, readiness.FindFault());
+    }
+
+    [Fact]
+    public async Task A_check_that_cannot_be_created_is_a_fault_until_it_can()
+    {
+        var isBroken = true;
+        var services = new ServiceCollection().AddLogging();
+        services.AddHealthChecks().Add(
+            new("log", _ => isBroken ? throw new IOException("a secret") : new Fine(), null, ["ready"]));
+        var readiness = new Readiness(services.BuildServiceProvider().GetRequiredService<HealthCheckService>(), _time);
+
+        await readiness.RefreshAsync();
+        Assert.Equal("one of its health checks cannot be created, because of IOException", readiness.FindFault());
+
+        isBroken = false;
+        _time.Advance(Seconds(2));
+        await Await.ThatAsync(() => readiness.FindFault() is null, "the host is ready");
     }
 
     [Fact]
@@ -92,5 +127,12 @@ public sealed class ReadinessTests
         var services = new ServiceCollection().AddLogging();
         services.AddHealthChecks().AddAsyncCheck("log", check, ["ready"]);
         return new(services.BuildServiceProvider().GetRequiredService<HealthCheckService>(), _time);
+    }
+
+    private sealed class Fine : IHealthCheck
+    {
+        public Task<HealthCheckResult> CheckHealthAsync(
+            HealthCheckContext context, CancellationToken cancellationToken = default) =>
+            Task.FromResult(HealthCheckResult.Healthy());
     }
 }

@@ -4,6 +4,7 @@ using CretoAkka.Configuration;
 using CretoAkka.Dashboard.Http;
 using CretoAkka.TestSupport.Dashboard;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -95,10 +96,69 @@ public sealed class AccessTests
         using var leave = await host.Http.SendAsync(question);
         using var refusal = await host.Http.GetAsync(question.RequestUri);
 
-        Assert.Equal(["Authorization"], leave.Headers.GetValues("Access-Control-Allow-Headers"));
+        Assert.Equal(["Authorization, Creto-Token"], leave.Headers.GetValues("Access-Control-Allow-Headers"));
         Assert.Equal("Bearer", $"{refusal.Headers.WwwAuthenticate}");
         Assert.All(
             [leave, refusal], one => Assert.Equal(isListed, one.Headers.Contains("Access-Control-Allow-Origin")));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_cors_policy_of_the_host_does_not_hide_the_node_from_the_other_pages(bool hasAuthorization)
+    {
+        await using var host = await StartInHostAsync(
+            Nodes, page => _ = hasAuthorization ? page.RequireAuthorization() : page);
+        using var question = new HttpRequestMessage(HttpMethod.Options, "/api/circuits/stream")
+        {
+            Headers = { { "Origin", Other }, { "Access-Control-Request-Method", "GET" } },
+        };
+
+        using var leave = await host.Http.SendAsync(question);
+
+        Assert.Equal([Other], leave.Headers.GetValues("Access-Control-Allow-Origin"));
+    }
+
+    [Fact]
+    public async Task The_token_takes_the_place_of_the_fallback_policy_only_for_the_page()
+    {
+        await using var host = await StartInHostAsync("");
+
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(host, Link.AbsolutePath, token: null));
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(host, "/api/circuits", LoggedToken));
+        Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(host, "/api/circuits", token: null));
+        Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(host, "/orders", LoggedToken));
+    }
+
+    [Fact]
+    public async Task A_page_that_requires_authorization_is_not_opened_by_a_token()
+    {
+        await using var host = await StartInHostAsync(Control, page => page.RequireAuthorization());
+
+        Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(host, "/api/circuits", DashboardHost.Token));
+    }
+
+    [Fact]
+    public async Task The_link_names_the_host_that_the_page_requires()
+    {
+        await using var host = await StartInHostAsync("", page => page.RequireHost("admin.example:8081"));
+
+        Assert.Equal("admin.example:8081", Link.Authority);
+    }
+
+    [Theory]
+    [InlineData(DashboardHost.Token, HttpStatusCode.OK)]
+    [InlineData("another-token-than-that", HttpStatusCode.Unauthorized)]
+    public async Task A_token_can_travel_beside_the_password_of_a_proxy(string token, HttpStatusCode status)
+    {
+        await using var host = await StartAsync(Control);
+        host.Circuits.AddPeer("node-2");
+        host.Http.DefaultRequestHeaders.Authorization = new("Basic", "dXNlcjpwYXNzd29yZA==");
+        host.Http.DefaultRequestHeaders.Add("Creto-Token", token);
+
+        using var command = await host.ActAsync("node-2", "force-open", token: null, api: "/admin/api/circuits");
+
+        Assert.Equal((status, status), (command.StatusCode, await StatusAsync(host, "/admin/api/circuits", null)));
     }
 
     [Fact]
@@ -143,12 +203,35 @@ public sealed class AccessTests
         Assert.NotEqual(token, Tokens.ForReading(token));
 
     [Theory]
-    [InlineData("http://0.0.0.0:8080", "http://localhost:8080")]
-    [InlineData("https://[::]:443 http://127.0.0.1:1", "https://localhost:443")]
-    [InlineData("http://unix:/page.sock http://pipe:/page http://[::1]:1", "http://[::1]:1")]
-    [InlineData("http://unix:/page.sock", "")]
-    public void The_link_has_an_address_that_a_browser_can_open(string addresses, string origin) =>
-        Assert.Equal(origin, PageAccess.OriginOf(addresses.Split(' ')));
+    [InlineData("http://0.0.0.0:8080", "*", "http://localhost:8080")]
+    [InlineData("https://[::]:443 http://127.0.0.1:1", "*", "https://localhost:443")]
+    [InlineData("http://unix:/page.sock http://pipe:/page http://[::1]:1", "*", "http://[::1]:1")]
+    [InlineData("http://unix:/page.sock", "*", "")]
+    [InlineData("https://[::]:443 http://[::]:8081", "*:8081", "http://localhost:8081")]
+    [InlineData("http://[::]:80", "admin.example", "http://admin.example:80")]
+    [InlineData("http://[::]:80", "admin.example:*", "http://admin.example:80")]
+    public void The_link_has_an_address_that_a_browser_can_open(string addresses, string required, string origin) =>
+        Assert.Equal(origin, PageLink.OriginOf(addresses.Split(' '), required));
+
+    // A host with a CORS policy for its own shop, in which every endpoint needs a user who has signed in.
+    private Task<DashboardHost> StartInHostAsync(string hocon, Action<IEndpointConventionBuilder>? convention = null) =>
+        DashboardHost.StartAsync(
+            hocon,
+            services: services =>
+            {
+                services.AddSingleton<ILoggerProvider>(new PageLog(_log));
+                services.AddCors(cors => cors.AddDefaultPolicy(policy => policy.WithOrigins("http://shop.example")));
+                services.AddDataProtection().UseEphemeralDataProtectionProvider();
+                services.AddAuthentication().AddBearerToken();
+                services.AddAuthorization(all => all.FallbackPolicy = all.DefaultPolicy);
+            },
+            map: app =>
+            {
+                app.UseCors().UseAuthentication().UseAuthorization();
+                app.MapGet("/orders", () => "none");
+                var page = app.MapCircuitDashboard();
+                convention?.Invoke(page);
+            });
 
     private Task<DashboardHost> StartAsync(string hocon, Action<IEndpointConventionBuilder>? convention = null) =>
         DashboardHost.StartAsync(
