@@ -200,7 +200,10 @@ internal sealed class ViewChanger(Replica replica, Outbox outbox)
         else if (!signed.IsValid(replica.Verifier))
             outbox.Reject(signed, RejectReason.BadSignature);
         else if (other is not null)
+        {
             outbox.RejectEquivocation(signed, other);
+            _candidates[sender] = null; // The others may have entered the view by this one, and will send it again.
+        }
         else if (!ViewChangeRules.HasQuorum(message, replica.Group))
             outbox.Reject(signed, RejectReason.InvalidNewView, authenticated: true);
         else
@@ -216,18 +219,19 @@ internal sealed class ViewChanger(Replica replica, Outbox outbox)
                 replica.Group.IndexOf(change.Signer), (ViewChange)change.Message, digest))
                 candidate.Add(digest, change);
         if (!candidate.IsComplete)
-            FetchMissing(candidate);
+            outbox.SendTo(candidate.Signed.Signer, FetchFor(candidate));
         OpenIfComplete(candidate);
     }
 
+    // The primary has not answered, but every replica in its view has these VIEW-CHANGEs too.
     public void FetchMissingViewChanges()
     {
         foreach (var candidate in _candidates.OfType<NewViewCandidate>())
-            FetchMissing(candidate);
+            outbox.Broadcast(FetchFor(candidate));
     }
 
-    private void FetchMissing(NewViewCandidate candidate) =>
-        outbox.SendTo(candidate.Signed.Signer, outbox.Sign(new FetchByDigest(replica.Id, [.. candidate.Missing])));
+    private SignedMessage FetchFor(NewViewCandidate candidate) =>
+        outbox.Sign(new FetchByDigest(replica.Id, [.. candidate.Missing]));
 
     private void OpenIfComplete(NewViewCandidate candidate)
     {
