@@ -91,8 +91,10 @@ internal sealed class NodeClient(NodeUrl url, TimeSpan? timeout = null) : IDispo
         var request = new HttpRequestMessage(method, endpoint);
         if (token is not null)
             request.Headers.Add(Tokens.Header, token);
-        if (url.Login is { } login)
-            request.Headers.Authorization = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(login)));
+        request.Headers.Authorization =
+            url.Login is { } login ? new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(login)))
+            : token is null ? null
+            : new("Bearer", token);
         return request;
     }
 
@@ -151,6 +153,8 @@ internal sealed class NodeClient(NodeUrl url, TimeSpan? timeout = null) : IDispo
     {
         var status = string.Create(
             CultureInfo.InvariantCulture, $"{url} answered {(int)response.StatusCode} ({response.ReasonPhrase})");
+        if (response.Headers.Location is { } other)
+            return $"{status}. It redirects to {CircuitText.Printable($"{other}", CircuitText.SentenceLength)}";
         if (response.Content.Headers.ContentType?.MediaType != "text/plain")
             return status + ".";
         var said = await response.Content.ReadAsStringAsync(cancellation);

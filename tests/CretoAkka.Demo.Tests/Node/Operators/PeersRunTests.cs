@@ -287,10 +287,39 @@ public sealed class PeersRunTests
         string[] command = ["--force-open", "node-2", "--token", DashboardHost.Token];
 
         Assert.Equal(1, await RunAsync($"http://me:no-s%40cret@{host.Url.Authority}", command));
+        Assert.Equal(2, await RunAsync($"http://me:s/cret@{host.Url.Authority}", command));
         Assert.Equal(0, await RunAsync($"http://me:s%40cret@{host.Url.Authority}", command));
 
         Assert.Equal(CircuitMode.ForcedOpen, host.Circuits.GetStats("node-2").Mode);
         Assert.DoesNotContain("me:", $"{_output}{_error}", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_command_passes_a_proxy_that_drops_unknown_headers()
+    {
+        await using var host = await DashboardHost.WithControlAsync(map: app =>
+        {
+            app.Use((context, next) =>
+            {
+                context.Request.Headers.Remove("Creto-Token");
+                return next(context);
+            });
+            app.MapCircuitDashboard();
+        });
+        host.Circuits.AddPeer("node-2");
+
+        Assert.Equal(0, await RunAsync(host, "--force-open", "node-2", "--token", DashboardHost.Token));
+    }
+
+    [Fact]
+    public async Task A_token_is_not_sent_after_a_redirect_which_is_named_instead()
+    {
+        await using var host = await DashboardHost.StartAsync(
+            map: app => app.MapGet("/api/circuits", Results.Redirect("/elsewhere").ExecuteAsync));
+
+        Assert.Equal(1, await RunAsync(host, "--token", DashboardHost.Token));
+
+        Assert.Contains("It redirects to /elsewhere", _error.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
