@@ -29,7 +29,8 @@ internal sealed record NodeUrl(Uri Root, string? Token)
         var whole = text.Contains("://", StringComparison.Ordinal) ? text : Scheme + text;
         if (text.StartsWith('-') // A misspelt option.
             || !Uri.TryCreate(whole, UriKind.Absolute, out var url)
-            || url.Scheme is not ("http" or "https"))
+            || url.Scheme is not ("http" or "https")
+            || url.PathAndQuery.Contains('@', StringComparison.Ordinal)) // A password that is not percent-encoded.
             return null;
         var token = url.Fragment.StartsWith(TokenMark, StringComparison.Ordinal)
             ? Uri.UnescapeDataString(url.Fragment[TokenMark.Length..])

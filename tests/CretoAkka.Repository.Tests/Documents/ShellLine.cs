@@ -26,8 +26,8 @@ internal sealed class ShellLine(string line, bool isOfTutorial = false)
             ["dotnet", "build"] or ["dotnet", "run", "--no-build", ..] or ["rm", _] when isOfTutorial => [],
             ["dotnet", "run", .. var rest] => Run(rest),
             ["dotnet", "test", .. var rest] => Test(rest),
-            ["dotnet", "build", ..] or ["node", ..]
-                when WorkingCopy.Read(".ci/run").Contains(command, StringComparison.Ordinal) => [],
+            ["dotnet", "build", ..] when WorkingCopy.Read(".ci/run").Contains(command, StringComparison.Ordinal) => [],
+            ["node", ..] when WorkingCopy.Read(".ci/run").Contains(line, StringComparison.Ordinal) => [],
             ["dotnet", "format", "analyzers", var project, .. var rest] => Format(project, rest),
             [".ci/mutate", .. var rest] => Mutate(rest),
             ["creto", .. var rest] => Tool(rest),

@@ -287,7 +287,7 @@ public sealed class PeersRunTests
         string[] command = ["--force-open", "node-2", "--token", DashboardHost.Token];
 
         Assert.Equal(1, await RunAsync($"http://me:no-s%40cret@{host.Url.Authority}", command));
-        Assert.Equal(2, await RunAsync($"http://me:s/cret@{host.Url.Authority}", command));
+        Assert.Equal(2, await RunAsync($"http://me:1/cret@{host.Url.Authority}", command));
         Assert.Equal(0, await RunAsync($"http://me:s%40cret@{host.Url.Authority}", command));
 
         Assert.Equal(CircuitMode.ForcedOpen, host.Circuits.GetStats("node-2").Mode);
