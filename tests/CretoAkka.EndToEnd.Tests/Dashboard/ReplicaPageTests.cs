@@ -70,7 +70,8 @@ public sealed class ReplicaPageTests(Chromium chromium) : IAsyncLifetime, IDispo
         await Expect(page.Said).ToContainTextAsync("The node did not answer", Patient);
         replica.Resume();
 
-        await Expect(page.Page.Locator("#nodes .live")).ToHaveCountAsync(1, new() { Timeout = 120_000 });
+        // The replica is alone, so it is not ready when it answers again.
+        await Expect(page.Page.Locator("#nodes .unready")).ToHaveCountAsync(1, new() { Timeout = 120_000 });
         await page.PressAsync("node-3", "Force close");
         await Expect(page.Page.Locator("#acts")).ToContainTextAsync("node-3", Patient);
         await Expect(page.Page.Locator("#acts")).Not.ToContainTextAsync("node-2");

@@ -65,6 +65,7 @@ public sealed class ReplicaShellTests : IAsyncDisposable
         await Await.ThatAsync(
             () => replicas.Sent.Any(sent => sent is ("node-2", "node-1", MessageKind.Request)), "the request is sent");
 
+        replicas.Tell("node-2", SignedMessage.Sign(new Complaint("node-3", 1), replicas.Keys.SignerOf("node-3")));
         replicas.FailOnlyCalls = true;
         replicas.Suspect("node-2", "node-1", 0);
         Assert.True((await replicas.StatusAsync("node-2")).InView);
@@ -83,7 +84,9 @@ public sealed class ReplicaShellTests : IAsyncDisposable
         var unheard = replicas.Gateways["node-2"].PutAsync("a", default, CancellationToken.None);
         await Await.ThatAsync(
             () => replicas.Sent.Any(sent => sent is ("node-2", "node-1", MessageKind.Request)), "the request is sent");
-        replicas.Suspect("node-2", "node-1", 0);
+        // A replica keeps a promise that it made before it lost its data.
+        var promise = new ViewChange("node-2", 1, StableProof.Beginning, []);
+        replicas.Tell("node-2", SignedMessage.Sign(promise, replicas.Keys.SignerOf("node-2")));
         Assert.False((await replicas.StatusAsync("node-2")).InView);
         replicas.Heal("node-2");
 
