@@ -94,9 +94,17 @@ public sealed class CallEndTests : IDisposable
             watcher.Receive<Terminated>((_, _) => _silent.Tell("ended"));
         });
 
+        // The caller may resume before the round has set its timer, so one step of the clock could miss that timer.
+        var limit = _time.GetUtcNow() + TimeSpan.FromMinutes(30);
         _time.Advance(Seconds(10));
-
-        await Await.ThatAsync(() => _silent.Messages.Contains("ended"), "the request has ended");
+        await Await.ThatAsync(
+            () =>
+            {
+                if (_time.GetUtcNow() < limit)
+                    _time.Advance(Seconds(1));
+                return _silent.Messages.Contains("ended");
+            },
+            "the request has ended");
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
