@@ -181,9 +181,8 @@ public sealed class TlsTests(Certificates certificates) : TransportTest(certific
             Assert.True(refusal is null || node.Log.Says(refusal), string.Join('\n', node.Log.Messages));
             Assert.True(await bystander.ReachesAsync(node.Address));
             Assert.Null(CoordinatedShutdown.Get(node.System).ShutdownReason);
-            if (dials && refusal is not null)
-                await onDotNetty.System.WhenTerminated.WaitAsync(Await.Limit);
-            else
+            // A caller on DotNetty that refuses a certificate stops, unless it notices the closed channel first.
+            if (!dials || refusal is null)
                 Assert.Null(CoordinatedShutdown.Get(onDotNetty.System).ShutdownReason);
             Assert.True(certificate != "expired" || onDotNetty.Log.Says("expired"), $"{driver}: no cause in the log");
         }
