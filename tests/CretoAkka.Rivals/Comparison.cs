@@ -1,6 +1,6 @@
 namespace CretoAkka.Rivals;
 
-/// <summary>Warms the rows up, times them by turns, and prints the table.</summary>
+/// <summary>Warms the rows up, and times them by turns.</summary>
 internal static class Comparison
 {
     private const int Turns = 9;
@@ -9,7 +9,7 @@ internal static class Comparison
     private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(300);
     private static readonly TimeSpan WarmUp = TimeSpan.FromMilliseconds(600);
 
-    public static async Task RunAsync(string[] rows, Load[] loads, int followers)
+    public static async Task<Timings> RunAsync(string[] rows, Load[] loads, int followers)
     {
         var groups = new List<Group>();
         try
@@ -20,7 +20,7 @@ internal static class Comparison
                 await groups[^1].StartAsync();
                 await WarmUpAsync(groups[^1], loads);
             }
-            Print(rows, loads, await TimeAsync(groups, loads));
+            return new(rows, loads, await TimeAsync(groups, loads));
         }
         finally
         {
@@ -54,21 +54,4 @@ internal static class Comparison
         }
         return times;
     }
-
-    private static void Print(string[] rows, Load[] loads, double[,,] times)
-    {
-        Console.WriteLine($"Cells: the median microseconds of a round, and its ratio to that of {rows[0]}");
-        Console.WriteLine($"| Row |{string.Concat(loads.Select(load => $" {load.InFlight} of {load.Bytes} bytes |"))}");
-        Console.WriteLine($"|---|{string.Concat(loads.Select(_ => "---|"))}");
-        foreach (var (row, name) in rows.Index())
-        {
-            var cells = Enumerable.Range(0, loads.Length).Select(column =>
-                $" {Median(turn => times[row, column, turn]):F1}"
-                + $" ({Median(turn => times[row, column, turn] / times[0, column, turn]):F2}) |");
-            Console.WriteLine($"| {name} |{string.Concat(cells)}");
-        }
-    }
-
-    private static double Median(Func<int, double> ofTurn) =>
-        Enumerable.Range(0, Turns).Select(ofTurn).Order().ElementAt(Turns / 2);
 }

@@ -22,5 +22,6 @@ if (args.Length != 2 * options.AsEnumerable().Count()
         + $"rows: {string.Join(", ", Contender.All.Keys)}");
     return 2;
 }
-await Comparison.RunAsync(rows, [.. loads.OfType<Load>()], followers);
+var timings = await Comparison.RunAsync(rows, [.. loads.OfType<Load>()], followers);
+timings.PrintTable();
 return 0;
