@@ -3,7 +3,11 @@ using Akka.Remote.Transport.DotNetty;
 
 namespace CretoAkka.Sockets;
 
-/// <summary>How peers are checked. As on DotNetty, a setup overrides Akka's keys under <c>ssl</c>. Immutable.</summary>
+/// <summary>How peers are checked. Immutable.</summary>
+/// <remarks>
+/// As on DotNetty, a setup overrides Akka's keys under <c>ssl</c>. But either can ask for the check of the host name,
+/// because a setup that does not mention that check would otherwise undo the profile <c>tls</c>.
+/// </remarks>
 internal sealed class TlsSettings
 {
     public const string AuthorityKey = "ssl.authority-file";
@@ -23,7 +27,7 @@ internal sealed class TlsSettings
         // A validator replaces Akka's own checks, but not the file.
         ChecksChain = authorityFile is not null || validates && Validator is null;
         ChecksHost = Validator is null
-            && (setup?.ValidateCertificateHostname ?? ssl.GetBoolean("validate-certificate-hostname"));
+            && (setup is { ValidateCertificateHostname: true } || ssl.GetBoolean("validate-certificate-hostname"));
     }
 
     public Config Section { get; }

@@ -54,6 +54,22 @@ public sealed class SetupTlsTests(Certificates certificates) : PemTest(certifica
     }
 
     [Fact]
+    public async Task A_setup_does_not_undo_the_check_of_the_host_name_that_the_settings_ask_for()
+    {
+        var node = await ListenAsync(
+            Driver.Sockets,
+            $"{Write("a")}\n{Tcp.Set("ssl.validate-certificate-hostname = on")}",
+            new DotNettySslSetup(Issue(Root), false));
+        var other = await ListenAsync(
+            Driver.Sockets, Write("b"), new DotNettySslSetup(Issue(Root, host: "other.example"), false));
+
+        var refusal = await Record.ExceptionAsync(() => node.DialAsync(other.Address));
+
+        Assert.Contains("is for another host", refusal?.Message, StringComparison.Ordinal);
+        await AssertConnectAsync(node, await ListenAsync(Driver.Sockets, Write("c")));
+    }
+
+    [Fact]
     public async Task A_setup_takes_its_chain_from_the_file_of_authorities()
     {
         var issuer = CreateAuthority(Root);
@@ -95,6 +111,6 @@ public sealed class SetupTlsTests(Certificates certificates) : PemTest(certifica
         Assert.Equal("akka.tcp", StartNode(Driver.Sockets, "", setup).Address.Protocol);
     }
 
-    private static X509Certificate2 Issue(Authority authority, string name = "member") =>
-        X509CertificateLoader.LoadPkcs12(authority.Create(name).Export(X509ContentType.Pkcs12), null);
+    private static X509Certificate2 Issue(Authority authority, string name = "member", string host = "127.0.0.1") =>
+        X509CertificateLoader.LoadPkcs12(authority.Create(name, host).Export(X509ContentType.Pkcs12), null);
 }
