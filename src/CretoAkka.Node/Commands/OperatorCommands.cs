@@ -68,9 +68,9 @@ internal static class OperatorCommands
     private static NodeUrl? Parse(string text, ArgumentResult result)
     {
         var url = NodeUrl.TryParse(text);
-        var withoutPassword = text[(text.LastIndexOf('@', StringComparison.Ordinal) + 1)..];
+        var withoutSecrets = text.Split(NodeUrl.TokenMark)[0].Split('@')[^1];
         if (url is null)
-            result.AddError($"{withoutPassword}: expected the address of a node, such as http://127.0.0.1:5080.");
+            result.AddError($"{withoutSecrets}: expected the address of a node, such as http://127.0.0.1:5080.");
         return url;
     }
 }

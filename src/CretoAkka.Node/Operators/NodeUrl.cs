@@ -7,8 +7,10 @@ namespace CretoAkka.Node.Operators;
 /// <param name="Token">The token from a link such as a node logs, or null if there is none.</param>
 internal sealed record NodeUrl(Uri Root, string? Token)
 {
+    /// <summary>The text before the token in a link.</summary>
+    public const string TokenMark = "#token=";
+
     private const string Scheme = "http://";
-    private const string TokenMark = "#token=";
     private const string InstanceMark = "instance=";
 
     /// <summary>The instance name. Null selects the instance that the page shows by default.</summary>

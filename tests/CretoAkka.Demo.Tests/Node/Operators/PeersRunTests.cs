@@ -294,6 +294,17 @@ public sealed class PeersRunTests
         Assert.DoesNotContain("me:", $"{_output}{_error}", StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("htp://127.0.0.1:5080/circuits#token=very-secret")]
+    [InlineData("http://me:secret@127.0.0.1:508000/circuits#token=very@secret")]
+    public async Task A_malformed_link_is_named_without_its_token(string link)
+    {
+        Assert.Equal(2, await RunAsync(link));
+
+        Assert.Contains("/circuits: expected the address of a node", $"{_error}", StringComparison.Ordinal);
+        Assert.DoesNotContain("secret", $"{_output}{_error}", StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_command_passes_a_proxy_that_drops_unknown_headers()
     {
