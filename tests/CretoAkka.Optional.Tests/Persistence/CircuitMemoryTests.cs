@@ -110,6 +110,26 @@ public sealed class CircuitMemoryTests : IDisposable
         Assert.Equal(isLater, flaw.IsLater);
     }
 
+    // These are the forms that releases after the first have written. Do not change them.
+    [Theory]
+    [InlineData("", "883164411c1cd0d41872cf40c82db31cccf710d4f118287ebabda90c4cfc3a85")]
+    [InlineData(",\"allowsEarlyProbes\":true", "c23ddca015a01d49a99f0c0562a57c718d8c3770402b4a42189c9cb1cf74d6f9")]
+    public void A_snapshot_with_a_checksum_of_an_earlier_release_opens_whole(string laterField, string checksum)
+    {
+        var json = Head + """["liar"],"open":[{"peer":"node-3","left":30.5,"trips":2,"cause":"ConsecutiveFailures","""
+            + $$"""
+                "lastFailure":"Reported","isSessionSilent":true{{laterField}}}],"checksum":"{{checksum}}"}
+                """;
+
+        var stored = StoredCircuits.TryRead(Encoding.UTF8.GetBytes(json), out _);
+
+        Assert.NotNull(stored);
+        Assert.Equal("liar", Assert.Single(stored.Charged));
+        Assert.Equal(
+            new StoredCircuit("node-3", 30.5, 2, "ConsecutiveFailures", "Reported", true, laterField.Length > 0),
+            Assert.Single(stored.Open));
+    }
+
     [Fact]
     public void No_flipped_bit_changes_what_is_restored_or_passes_for_a_later_version()
     {
