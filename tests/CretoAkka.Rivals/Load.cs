@@ -7,6 +7,8 @@ namespace CretoAkka.Rivals;
 /// <param name="Bytes">The size of an entry.</param>
 internal sealed record Load(int InFlight, int Bytes)
 {
+    public string Title => $"{InFlight} in flight, {(Bytes < 1024 ? $"{Bytes} bytes" : $"{Bytes / 1024.0:0.#} KiB")}";
+
     /// <summary>Reads a text such as <c>8x100</c>. Returns null for any other text.</summary>
     public static Load? Parse(string text) => text.Split('x') is [var first, var second]
         && int.TryParse(first, CultureInfo.InvariantCulture, out var inFlight) && inFlight > 0

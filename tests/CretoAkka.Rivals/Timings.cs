@@ -1,3 +1,5 @@
+using CretoAkka.Rivals.Contenders;
+
 namespace CretoAkka.Rivals;
 
 /// <summary>The result of a comparison. The first row is the one that the others are compared with.</summary>
@@ -18,14 +20,14 @@ internal sealed class Timings(string[] rows, Load[] loads, double[,,] microsecon
 
     public void PrintTable()
     {
-        Console.WriteLine($"Cells: the median microseconds of a round, and its ratio to that of {rows[0]}");
-        Console.WriteLine($"| Row |{string.Concat(loads.Select(load => $" {load.InFlight} of {load.Bytes} bytes |"))}");
+        Console.WriteLine("Cells: the median microseconds of a round, and its ratio to that of the first row");
+        Console.WriteLine($"| Row |{string.Concat(loads.Select(load => $" {load.Title} |"))}");
         Console.WriteLine($"|---|{string.Concat(loads.Select(_ => "---|"))}");
         foreach (var (row, name) in rows.Index())
         {
             var cells = Enumerable.Range(0, loads.Length)
                 .Select(column => $" {Microseconds(row, column):F1} ({Ratio(row, column):F2}) |");
-            Console.WriteLine($"| {name} |{string.Concat(cells)}");
+            Console.WriteLine($"| {Contender.All[name].Title} |{string.Concat(cells)}");
         }
     }
 

@@ -14,7 +14,7 @@ internal static class Worker
         var (cluster, isLeader) = JsonSerializer.Deserialize<Role>(json)!;
         var answers = Console.Out;
         Console.SetOut(Console.Error); // Keeps the logs out of the reports.
-        var contender = Contender.All[cluster.Row](cluster);
+        var contender = Contender.All[cluster.Row].Create(cluster);
         var logs = isLeader ? [] : cluster.Followers().Select(_ => new EntryLog()).ToList();
         foreach (var (index, log) in logs.Index())
             await contender.FollowAsync(index + 1, log);

@@ -7,18 +7,18 @@ internal abstract class Contender
 
     public static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
-    public static readonly Dictionary<string, Func<Cluster, Contender>> All = new()
+    public static readonly Dictionary<string, (string Title, Func<Cluster, Contender> Create)> All = new()
     {
-        ["tell"] = cluster => new Circuits(cluster),
-        ["broadcast"] = cluster => new Circuits(cluster) { Broadcasts = true },
-        ["keys"] = cluster => new Circuits(cluster) { HasKeys = true },
-        ["tls"] = cluster => new Circuits(cluster) { HasTls = true },
-        ["ask-quorum"] = cluster => new QuorumCalls(cluster),
-        ["orleans"] = cluster => new Grains(cluster),
-        ["grpc-stream"] = cluster => new GrpcStreams(cluster),
-        ["grpc-call"] = cluster => new GrpcCalls(cluster),
-        ["proto-actor"] = cluster => new ProtoActors(cluster),
-        ["akka"] = cluster => new PlainAkka(cluster),
+        ["tell"] = ("CretoAkka with Tell", cluster => new Circuits(cluster)),
+        ["broadcast"] = ("CretoAkka with Broadcast", cluster => new Circuits(cluster) { Broadcasts = true }),
+        ["keys"] = ("CretoAkka with keys", cluster => new Circuits(cluster) { HasKeys = true }),
+        ["tls"] = ("CretoAkka with TLS", cluster => new Circuits(cluster) { HasTls = true }),
+        ["ask-quorum"] = ("CretoAkka with AskQuorum", cluster => new QuorumCalls(cluster)),
+        ["orleans"] = ("Orleans", cluster => new Grains(cluster)),
+        ["grpc-stream"] = ("gRPC streams", cluster => new GrpcStreams(cluster)),
+        ["grpc-call"] = ("gRPC calls", cluster => new GrpcCalls(cluster)),
+        ["proto-actor"] = ("Proto.Actor", cluster => new ProtoActors(cluster)),
+        ["akka"] = ("plain Akka.NET", cluster => new PlainAkka(cluster)),
     };
 
     /// <summary>Starts a follower, which adds each entry to its log and then replies.</summary>
