@@ -90,6 +90,7 @@ public static class CircuitBreakerHostingExtensions
     /// <summary>
     /// Adds a HOCON file, and the files that it includes, to the configuration of the actor system. Unlike Akka's
     /// <c>AddHoconFile</c>, this method resolves <c>${?X}</c> correctly, from the configuration or the environment.
+    /// Akka's method can lose the lines after such a reference.
     /// </summary>
     /// <remarks>
     /// <para>

@@ -6,6 +6,7 @@ namespace CretoAkka;
 /// <summary>
 /// Statistics of the messages to one peer: how many are waiting, and the outcomes of earlier messages. Immutable.
 /// </summary>
+/// <remarks>The counters of a busy peer can lag by about 25 ms.</remarks>
 /// <param name="Queued">The number of messages that wait to be sent.</param>
 /// <param name="QueuedBytes">The size of the messages that wait, in bytes.</param>
 /// <param name="Outstanding">The number of messages that were sent and are not acknowledged yet.</param>

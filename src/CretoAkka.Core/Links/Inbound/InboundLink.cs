@@ -10,8 +10,8 @@ namespace CretoAkka.Core.Links.Inbound;
 /// sender still has the discarded message, and retransmits it. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// A bulk message can be delivered twice if the target is missing and frames overtake each other. That never happens on
-/// a single TCP connection.
+/// If frames overtake each other, a bulk message for a missing target can be delivered twice, and so can a reply to an
+/// actor whose node takes no more messages. That never happens on a single TCP connection.
 /// </remarks>
 /// <typeparam name="TPart">A serialized message, or a chunk of one.</typeparam>
 /// <typeparam name="TMessage">A message that has been read.</typeparam>
