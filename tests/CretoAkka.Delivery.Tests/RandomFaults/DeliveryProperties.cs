@@ -38,6 +38,11 @@ public sealed class DeliveryProperties(ITestOutputHelper output)
 
     [Fact]
     [Trait("Category", "Long")]
+    public void Delivery_guarantees_hold_in_a_flood_beside_a_peer_that_is_cut_off() =>
+        Check(firstSeed: 202701100224, runs: 1, AnyFault);
+
+    [Fact]
+    [Trait("Category", "Long")]
     public void Delivery_guarantees_hold_for_many_other_seeds() =>
         Check(LongSeeds.First, LongSeeds.Count(300), AnyFault);
 

@@ -8,12 +8,16 @@ namespace CretoAkka.Delivery.Tests.RandomFaults;
 /// <remarks>
 /// The check keeps its own upper bound of the queued bytes: for each peer that is not cut off, the bytes queued at the
 /// last step plus those sent since. Queues of cut-off peers do not count, because their messages are evicted first.
+/// They do count in a flood, that is, for 5 s after a closed peer has overflowed, because the largest queue then pays.
 /// </remarks>
 internal sealed class OverflowCheck(Group group)
 {
     private const int Overhead = 200;
 
+    private static readonly TimeSpan Flood = TimeSpan.FromSeconds(5);
+
     private readonly Dictionary<(string From, string To), Look> _last = [];
+    private readonly Dictionary<string, TimeSpan> _floodedUntil = [];
     private int _seen;
 
     public List<string> Step()
@@ -29,15 +33,21 @@ internal sealed class OverflowCheck(Group group)
                 || look.Overflowed <= before.Overflowed)
                 continue;
             var added = sent[link.From].Sum(message => (long)message.Bytes.Length + Overhead);
-            var closed = _last
-                .Where(other => other.Key.From == link.From && (other.Value.IsClosed || looks[other.Key].IsClosed));
+            var isFlooded = group.Network.Now <= _floodedUntil.GetValueOrDefault(link.From);
+            var counted = _last.Where(other =>
+                other.Key.From == link.From && (isFlooded || other.Value.IsClosed || looks[other.Key].IsClosed));
             if (!(before.Bytes + added > group.Scenario.QueueBytes
-                || closed.Sum(other => other.Value.Bytes) + added > group.Scenario.TotalBytes))
+                || counted.Sum(other => other.Value.Bytes) + added > group.Scenario.TotalBytes))
                 problems.Add(
                     $"overflow: {look.Overflowed - before.Overflowed} messages from {link.From} to {link.To}, which was never cut off");
         }
         foreach (var (link, look) in looks)
+        {
+            var before = _last.GetValueOrDefault(link);
+            if ((before.IsClosed || look.IsClosed) && look.Overflowed > before.Overflowed)
+                _floodedUntil[link.From] = group.Network.Now + Flood;
             _last[link] = look;
+        }
         return problems;
     }
 
