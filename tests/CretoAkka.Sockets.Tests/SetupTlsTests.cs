@@ -70,6 +70,25 @@ public sealed class SetupTlsTests(Certificates certificates) : PemTest(certifica
     }
 
     [Fact]
+    public async Task A_setup_that_asks_for_the_check_of_the_host_name_refuses_a_peer_that_another_setup_accepts()
+    {
+        var strict = await ListenAsync(Driver.Sockets, Write("a"), SetupThat(checksHost: true));
+        var lenient = await ListenAsync(Driver.Sockets, Write("b"), SetupThat(checksHost: false));
+        var other = await ListenAsync(
+            Driver.Sockets, Write("c"), new DotNettySslSetup(Issue(Root, host: "other.example"), false));
+
+        var refusal = await Record.ExceptionAsync(() => strict.DialAsync(other.Address));
+
+        Assert.Contains("is for another host", refusal?.Message, StringComparison.Ordinal);
+        await AssertConnectAsync(strict, lenient);
+        await AssertConnectAsync(lenient, other);
+
+        DotNettySslSetup SetupThat(bool checksHost) => new(
+            Issue(Root), suppressValidation: false, requireMutualAuthentication: true,
+            validateCertificateHostname: checksHost);
+    }
+
+    [Fact]
     public async Task A_setup_takes_its_chain_from_the_file_of_authorities()
     {
         var issuer = CreateAuthority(Root);
