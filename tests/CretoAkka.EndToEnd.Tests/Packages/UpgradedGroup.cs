@@ -1,5 +1,4 @@
 using System.Globalization;
-using CretoAkka.EndToEnd.Tests.Dashboard;
 
 namespace CretoAkka.EndToEnd.Tests.Packages;
 

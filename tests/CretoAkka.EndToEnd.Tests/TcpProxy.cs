@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 
-namespace CretoAkka.EndToEnd.Tests.Dashboard;
+namespace CretoAkka.EndToEnd.Tests;
 
 /// <summary>A proxy on loopback that can swallow the bytes of a connection without closing it.</summary>
 internal sealed class TcpProxy : IDisposable
